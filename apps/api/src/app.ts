@@ -288,7 +288,7 @@ function buildRouteDeps(
   const policy = toSafetyPolicy(settings);
   const { defaultNamespace, ingressClass, certificateIssuer, gateway, databaseWaitImage } =
     settings;
-  const { openRevisionsMax } = deps.limits ?? apiLimits;
+  const { openRevisionsMax, catalogueDeadlineMs } = deps.limits ?? apiLimits;
   const readDatabaseOwners = readObjectOwners.bind(null, databases);
   const onCommitted: DeploymentDeps['onCommitted'] = ({ identifier, namespace }) =>
     running.onCommitted('revisions', { key: identifier, namespace }, identifier);
@@ -333,6 +333,7 @@ function buildRouteDeps(
           name,
         ),
       databases,
+      catalogueDeadlineMs,
       listReleaseCommands: requests.listDatabaseReleaseCommands,
       allowedExtensions: settings.databaseExtensions,
       listUsers: requests.listDatabaseUsers,

@@ -14,6 +14,8 @@ export const apiLimits = {
   eventStreamsPerUserMax: 20,
   /** Interval of heartbeats on event streams and followed logs, so that proxies keep them open. */
   eventHeartbeatMs: 15_000,
+  /** For reading an operator's versions. A client waits, and a database can be accepted without them. */
+  catalogueDeadlineMs: 2_000,
   /** Each replica starts at most one scheduled restore test in this time. */
   restoreTestIntervalMs: 15_000,
 };

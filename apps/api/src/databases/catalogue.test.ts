@@ -17,11 +17,11 @@ function clusterWithout(...deadGroups: readonly string[]): KubeClient {
 }
 
 it('lists the engines of other operators while the API service of one is down', async () => {
-  const offers = await readCatalogue(clusterWithout('postgresql.cnpg.io'));
+  const offers = await readCatalogue(clusterWithout('postgresql.cnpg.io'), 1_000);
   expect(offers.map(({ driver }) => driver.operator)).toEqual(['kubedb', 'kubedb', 'kubedb']);
 });
 
 it('reports an outage instead of an empty list', async () => {
   const unavailable = clusterWithout('postgresql.cnpg.io', 'kubedb.com');
-  await expect(readCatalogue(unavailable)).rejects.toBeInstanceOf(KubeError);
+  await expect(readCatalogue(unavailable, 1_000)).rejects.toBeInstanceOf(KubeError);
 });

@@ -3,9 +3,7 @@ import { type Driver, drivers, findDrivers, type Offer } from '@windlass/databas
 import type { DatabaseRecord } from '@windlass/database-store';
 import { isDenied, type KubeClient, KubeError } from '@windlass/kube';
 import { clusterFailure } from '../common/cluster/connection.ts';
-
-/** A client waits for the response, and a database can be accepted without the catalogue. */
-const catalogueDeadlineMs = 2_000;
+import type { DatabaseDeps } from './dependencies.ts';
 
 export type EngineOffer = { readonly driver: Driver; readonly offers: readonly Offer[] };
 
@@ -15,8 +13,13 @@ export type EngineOffer = { readonly driver: Driver; readonly offers: readonly O
  *
  * @throws KubeError if a permission is missing, or if an outage leaves the list empty
  */
-export async function readCatalogue(kube: KubeClient): Promise<readonly EngineOffer[]> {
-  const read = await Promise.allSettled(drivers.map((driver) => readOffers(kube, driver)));
+export async function readCatalogue(
+  kube: KubeClient,
+  deadlineMs: number,
+): Promise<readonly EngineOffer[]> {
+  const read = await Promise.allSettled(
+    drivers.map((driver) => readOffers(kube, driver, deadlineMs)),
+  );
   const found = read.flatMap((each) => (each.status === 'fulfilled' ? (each.value ?? []) : []));
   for (const each of read) {
     if (each.status === 'fulfilled') continue;
@@ -33,13 +36,13 @@ export async function readCatalogue(kube: KubeClient): Promise<readonly EngineOf
  * @throws WindlassError if a permission is missing, because that isn't transient
  */
 export async function findOffer(
-  kube: KubeClient | null,
+  { kube, catalogueDeadlineMs }: Pick<DatabaseDeps, 'kube' | 'catalogueDeadlineMs'>,
   { engine, operator }: Pick<DatabaseRecord, 'engine' | 'operator'>,
 ): Promise<EngineOffer | null> {
   if (kube === null) return null;
   try {
     for (const driver of findDrivers(engine, operator)) {
-      const offer = await readOffers(kube, driver);
+      const offer = await readOffers(kube, driver, catalogueDeadlineMs);
       if (offer !== null) return offer;
     }
     return null;
@@ -49,8 +52,12 @@ export async function findOffer(
   }
 }
 
-async function readOffers(kube: KubeClient, driver: Driver): Promise<EngineOffer | null> {
-  const options = { deadlineMs: catalogueDeadlineMs };
+async function readOffers(
+  kube: KubeClient,
+  driver: Driver,
+  deadlineMs: number,
+): Promise<EngineOffer | null> {
+  const options = { deadlineMs };
   if (!(await kube.serves(driver.resource, options))) return null;
   const { items } = await kube.listAll(driver.catalogue, { namespace: null, ...options });
   return { driver, offers: driver.offers(items) };

@@ -51,7 +51,7 @@ export async function startOperation(
   const offer =
     body.version === undefined
       ? null
-      : await findOffer(deps.kube, await requireDatabase(deps, command.caller, target));
+      : await findOffer(deps, await requireDatabase(deps, command.caller, target));
   return acceptOperation(deps, command, { target, body, operation, offers: offer?.offers ?? null });
 }
 

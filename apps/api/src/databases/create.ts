@@ -82,12 +82,12 @@ export async function prepareCreation(
 
 /** Null if the cluster is unreachable. @throws `conflict` if it has no operator for the engine */
 async function requireOperator(
-  { kube }: DatabaseDeps,
+  deps: DatabaseDeps,
   wanted: Pick<NewDatabase, 'engine' | 'operator'>,
 ): Promise<EngineOffer | null> {
   const [offer, missing] = await Promise.all([
-    findOffer(kube, wanted),
-    findMissingOperator(kube, wanted),
+    findOffer(deps, wanted),
+    findMissingOperator(deps.kube, wanted),
   ]);
   if (missing !== null) throw new WindlassError('conflict', missing);
   return offer;

@@ -19,6 +19,7 @@ export type DatabaseDeps = {
   readonly recovery: Pick<RecoveryStore, 'listUnknown'>;
   /** Null without access to a cluster. */
   readonly kube: KubeClient | null;
+  readonly catalogueDeadlineMs: number;
   readonly waits: WaitSlots;
   /** Shared with the dry runs of deployments. */
   readonly dryRuns: Slots;

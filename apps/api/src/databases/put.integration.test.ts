@@ -193,9 +193,15 @@ it('waits for all open operations, even if the PUT changes nothing', async () =>
   await put();
   await put({ replicas: 3 });
   await end();
-  const wait = (seconds: number) => put({}, {}, `?wait=ended&timeoutSeconds=${seconds}`);
+  const wait = (seconds: number, headers = {}) =>
+    put({}, headers, `?wait=ended&timeoutSeconds=${seconds}`);
   await put({ cpu: '1' });
-  const waiting = wait(30);
+  const key = 'sees-both-operations';
+  const waiting = wait(60, { 'idempotency-key': key });
+  // The key is saved in the transaction that finds the open operations.
+  await eventually(
+    async () => (await postgres.prisma.idempotencyKey.count({ where: { key } })) > 0,
+  );
   await end('failed');
   expect((await wait(1)).body.operations).toMatchObject([{ status: 'queued' }]);
   await end();

@@ -161,7 +161,7 @@ async function preparePut(
     return { ...request, creation, offers: null, missing: nothingMissing, loginInUse: null };
   }
   const change = getRequestedFields(body);
-  const offer = body.version ? await findOffer(deps.kube, existing) : null;
+  const offer = body.version ? await findOffer(deps, existing) : null;
   const missing = await findMissingForChange(deps.kube, existing, change);
   const loginInUse = await checkLoginUnused(deps, existing, change);
   return { ...request, creation: null, offers: offer?.offers ?? null, missing, loginInUse };

@@ -133,7 +133,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
   if (kube !== null) lifetime.onStop('kube', kube.close);
   const listening = await startApi({
     settings,
-    limits: { ...apiLimits, eventHeartbeatMs: 200, ...options.limits },
+    limits: { ...apiLimits, eventHeartbeatMs: 200, catalogueDeadlineMs: 30_000, ...options.limits },
     lifetime,
     log,
     metrics,

@@ -73,20 +73,19 @@ async function startScript(args: readonly string[], script: string, addresses?: 
   return { ...run, alive };
 }
 
-describe.concurrent('the command is dead before another client acquires the lock', () => {
-  it('if the network is cut', async () => {
-    const network = createDistance(0);
-    cleanUps.push(network.close);
-    const port = await network.to(Number(single.addresses[0]?.split(':')[1]), 'link');
-    const run = await startScript(['cut', '--ttl', '10s'], ignoresSigterm, [`127.0.0.1:${port}`]);
-    network.cut(['link']);
-    await rival.acquire('cut');
-    expect(run.alive()).toBe(0);
-    const { code, stdout, stderr } = await run.exited;
-    expect([code, stdout]).toEqual([4, expect.stringContaining('TERM')]);
-    expect(stderr).toContain('the session could not be renewed. Stopping the command');
-  });
+// lock-run.test.ts shows that SIGKILL comes before the expiry. Here, that would be a race with a margin of a second.
+it.concurrent('stops the command if the network is cut, without a word from the server', async () => {
+  const network = createDistance(0);
+  cleanUps.push(network.close);
+  const port = await network.to(Number(single.addresses[0]?.split(':')[1]), 'link');
+  const run = await startScript(['cut', '--ttl', '10s'], ignoresSigterm, [`127.0.0.1:${port}`]);
+  network.cut(['link']);
+  const { code, stdout, stderr } = await run.exited;
+  expect([code, run.alive(), stdout]).toEqual([4, 0, expect.stringContaining('TERM')]);
+  expect(stderr).toContain('the session could not be renewed. Stopping the command');
+});
 
+describe.concurrent('the command is dead before another client acquires the lock', () => {
   it('after SIGTERM, with a child that ignores it', async () => {
     const script = `trap '' TERM; sleep 100 & trap - TERM; echo $$ $!; wait`;
     const run = await startScript(['term'], script);

@@ -77,7 +77,9 @@ export function readDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void 
       },
     },
     handler: async (_request, reply) => {
-      const offers = await fromCluster(readCatalogue(requireKube(deps.kube)));
+      const offers = await fromCluster(
+        readCatalogue(requireKube(deps.kube), deps.catalogueDeadlineMs),
+      );
       const items = offers.map(({ driver, offers: versions }) => ({
         engine: driver.engine,
         operator: driver.operator,
