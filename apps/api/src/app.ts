@@ -277,7 +277,10 @@ function createServer({ settings, log, metrics, health }: ApiDeps): FastifyInsta
   });
 }
 
-/** Deployment and database routes are linked only by the two `readDatabase…` functions. */
+/**
+ * The routes of one system never get the store of another. They get single functions instead:
+ * deployments and secrets look up databases, and databases list the deployments that use them.
+ */
 function buildRouteDeps(
   deps: ApiDeps,
   running: Pick<DeploymentDeps, 'waits' | 'logStreams' | 'readGraphs'> &
