@@ -182,10 +182,12 @@ function readGateway(kube: Pick<KubeClient, 'get'>, key: NamespaceScope & Gatewa
 }
 
 function toIngressClasses(objects: readonly KubeObject[]): IngressClasses {
-  const isDefault = ({ metadata }: KubeObject) =>
-    metadata.annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true';
+  const hasDefault = objects.some(
+    ({ metadata }) =>
+      metadata.annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true',
+  );
   const names = objects.map(({ metadata }) => metadata.name ?? '');
-  return { names, hasDefault: objects.some(isDefault) };
+  return { names, hasDefault };
 }
 
 function toStorageClasses(objects: readonly KubeObject[]): StorageClasses {

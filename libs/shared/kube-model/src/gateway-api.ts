@@ -24,7 +24,7 @@ export type ParentReference = {
   readonly sectionName?: string;
 };
 
-export type HttpRouteRule = {
+type HttpRouteRule = {
   readonly matches?: readonly { readonly path?: { type?: string; value?: string } }[];
   readonly backendRefs?: readonly {
     readonly group?: string;

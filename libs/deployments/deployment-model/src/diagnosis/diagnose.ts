@@ -17,13 +17,13 @@ import {
   toTile,
 } from '@windlass/diagnosis';
 import { isNodeReason } from '@windlass/kube-model';
-import type { CertificateVerdict } from '../certificates/index.ts';
 import { getShownHealth, ShownHealth } from '../health/index.ts';
 import { keptSeconds } from '../jobs/index.ts';
 import { getReplayRole } from '../requests/replay-role.ts';
 import { addDataWarning } from './data-warning.ts';
 import { removeDeadEnds } from './dead-ends.ts';
 import { explainEarlierFailure } from './earlier-failure.ts';
+import { explainWarning } from './explain-warning.ts';
 import {
   describeLastChange,
   findCause,
@@ -41,7 +41,6 @@ import {
   getHealthSeverity,
   isNamespaceDeleted,
   isReleasing,
-  type LastingWarning,
   listCronJobProblems,
   listDriftProblems,
   listWarnings,
@@ -149,39 +148,6 @@ export function summarizeDeployments(
       [counts.stopped, 'quiet', 'stopped'],
       [counts.unknown, 'quiet', 'unknown'],
     ]),
-  };
-}
-
-const certificateTitles: Partial<Record<CertificateVerdict['state'], string>> = {
-  expired: 'The certificate has expired',
-  'not-yet-valid': 'The certificate is not valid yet',
-  missing: 'The certificate is missing',
-  'wrong-host': 'The certificate does not cover a host',
-  expiring: 'The certificate expires soon',
-  pending: 'The certificate is still pending',
-};
-
-function explainWarning(warning: LastingWarning): Finding {
-  const { code, field, message, certificate, severity, since } = warning;
-  const title = `${field.replace('/', ' ')} needs attention`;
-  const summary = message.replace(/\.$/, '');
-  const finding = {
-    severity,
-    since,
-    summary,
-    ...(severity === 'warning' && { sharedIssue: summary }),
-  };
-  if (code === 'not-served') {
-    const verb = severity === 'critical' ? 'is not' : 'may not be';
-    const next = [runbook('not-served')];
-    return { ...finding, state: 'not-served', title: `The site ${verb} served`, next };
-  }
-  if (certificate === undefined) return { ...finding, state: 'at-risk', title };
-  return {
-    ...finding,
-    state: severity === 'critical' ? 'https-fails' : 'at-risk',
-    title: certificateTitles[certificate.state] ?? title,
-    next: [runbook('certificate')],
   };
 }
 
