@@ -70,6 +70,12 @@ async function createGateway(name: string): Promise<void> {
   await patch(`-n default gateway ${name} --subresource=status`, { status });
 }
 
+function createTeam(name: string, hosts: string): Promise<string> {
+  const annotations = { 'windlass.dev/users': 'ada', 'windlass.dev/hosts': hosts };
+  const metadata = { name, labels: { 'windlass.dev/team': name }, annotations };
+  return kubectl('create -f -', { apiVersion: 'v1', kind: 'Namespace', metadata });
+}
+
 async function readRoute(name: string): Promise<HttpRoute> {
   return JSON.parse(await kubectl(`get httproute ${name} --output=json`));
 }
@@ -113,15 +119,7 @@ async function startWindlass(): Promise<void> {
   kubeconfig = server.kubeconfigPath;
   for (const plural of ['gateways', 'httproutes'])
     await kubectl(`create -f ${join(definitions, `gateway.networking.k8s.io_${plural}.yaml`)}`);
-  await kubectl('create -f -', {
-    apiVersion: 'v1',
-    kind: 'Namespace',
-    metadata: {
-      name: 'shop',
-      labels: { 'windlass.dev/team': 'shop' },
-      annotations: { 'windlass.dev/users': 'ada', 'windlass.dev/hosts': '*.shop.test,other.test' },
-    },
-  });
+  await createTeam('shop', '*.shop.test,other.test');
   await eventually(() => kubectl('get gateways,httproutes').then(() => true), waitOptions);
   await createGateway('public');
 
@@ -215,8 +213,8 @@ describe.skipIf(isSkipped(definitions === '', reason))('with GATEWAY', { timeout
     await apply('lost');
     await kubectl('delete httproute lost');
     await expectOutput('why lost', /HTTPRoute or Ingress lost was deleted/);
-    await kubectl('annotate namespace shop --overwrite windlass.dev/hosts=other.test');
-    const rejection = /^3 .*must be one of the hosts of the namespace/;
+    await createTeam('blog', 'lost.shop.test');
+    const rejection = /^3 .*belongs to another namespace/;
     const tryIt = async () => expect(await apply('lost', {}, ' --dry-run')).toMatch(rejection);
     await eventually(tryIt, waitOptions);
     expect(await apply('lost')).toMatch(rejection);

@@ -120,7 +120,7 @@ export function createWorkerContext(
       backupSecret: settings.backupEncryptionSecret,
       ignoreIngressAddress: settings.ignoreIngressAddress,
       findDatabase: databases.findDatabaseBySource,
-      findAllowedHosts: async (namespace) => (await deps.teams.findNamespace(namespace))?.hosts,
+      listTeamNamespaces: deps.teams.listWithHosts,
       readLastingWarnings: revisions.readLastingWarnings,
       findHealthySpec: revisions.findHealthySpec,
     },

@@ -28,7 +28,7 @@ const input = {
     backupSecret: null,
     ignoreIngressAddress: true,
     findDatabase: async () => null,
-    findAllowedHosts: async () => undefined,
+    listTeamNamespaces: async () => [],
     readLastingWarnings: async () => [],
     findHealthySpec: async () => null,
   },

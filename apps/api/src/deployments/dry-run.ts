@@ -102,7 +102,7 @@ function toSources(deps: DeploymentDeps, { teams }: Caller) {
     backupSecret,
     ignoreIngressAddress,
     findDatabase,
-    findAllowedHosts: async (namespace: string) => teams.find(namespace)?.hosts,
+    listTeamNamespaces: async () => teams.all.flatMap((each) => teams.find(each) ?? []),
     findHealthySpec: requests.findHealthySpec,
     readLastingWarnings: requests.readLastingWarnings,
   };

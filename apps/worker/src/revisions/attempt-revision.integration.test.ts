@@ -192,7 +192,7 @@ function attemptAs(
     revisions: fixture.revisions,
     teams: fixture.teams,
     findDatabase: async () => null,
-    findAllowedHosts: async () => undefined,
+    listTeamNamespaces: async () => [],
     readLastingWarnings: async () => [],
     findHealthySpec: async () => null,
   };

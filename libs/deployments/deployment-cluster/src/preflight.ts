@@ -43,8 +43,11 @@ export type PreflightSources = {
     source: string,
     namespace: string,
   ) => Promise<{ readonly status: string; readonly isLoginOff?: boolean } | null>;
-  /** Undefined if the namespace has never belonged to a team. */
-  readonly findAllowedHosts: (namespace: string) => Promise<readonly string[] | undefined>;
+  /** At least this one, if it has ever belonged to a team, and those that list one of the hosts. */
+  readonly listTeamNamespaces: (
+    namespace: string,
+    hosts: readonly string[],
+  ) => Promise<readonly { namespace: string; team: string | null; hosts: readonly string[] }[]>;
   readonly findHealthySpec: (request: string) => Promise<DeploymentSpec | null>;
   readonly readLastingWarnings: (
     identifier: string,
@@ -192,10 +195,20 @@ async function readRecords(sources: PreflightSources, { change, calls }: Proposa
   const hasUnknownTarget = listUnknownTargets(usage.ports).length > 0;
   return {
     databases: await readDatabaseStates(sources, usage, namespace),
-    allowedHosts: writesHosts ? await sources.findAllowedHosts(namespace) : undefined,
+    ...(writesHosts && (await readHosts(sources, usage, namespace))),
     healthySpec: mayLeaveData ? await sources.findHealthySpec(requestId) : null,
     reported: hasUnknownTarget ? await sources.readLastingWarnings(identifier, requestId) : [],
   };
+}
+
+async function readHosts(sources: PreflightSources, { routes }: Usage, namespace: string) {
+  const listed = await sources.listTeamNamespaces(
+    namespace,
+    routes.map(({ host }) => host),
+  );
+  const own = listed.find((each) => each.namespace === namespace);
+  const others = listed.filter(({ team }) => team !== own?.team);
+  return { allowedHosts: own?.hosts, hostsOfOtherTeams: others.flatMap(({ hosts }) => hosts) };
 }
 
 async function readDatabaseStates(

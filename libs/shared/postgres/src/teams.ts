@@ -44,7 +44,7 @@ export type ListedNamespace = TeamNamespace & {
 export type TeamStore = ReturnType<typeof createTeamStore>;
 
 export function createTeamStore(postgres: Postgres) {
-  return bindAll(postgres, { listNamespaces, findNamespace, listVersion, saveList });
+  return bindAll(postgres, { listNamespaces, findNamespace, listWithHosts, listVersion, saveList });
 }
 
 /** All namespaces that have ever had the label, by name. */
@@ -60,6 +60,16 @@ async function findNamespace(
 ): Promise<TeamNamespace | null> {
   const row = await prisma.teamNamespace.findFirst({ where: { namespace } });
   return row === null ? null : toTeamNamespace(row);
+}
+
+/** This namespace if it has ever had the label, and those that list one of these hosts exactly. */
+async function listWithHosts(
+  { prisma }: Postgres,
+  namespace: string,
+  hosts: readonly string[],
+): Promise<readonly TeamNamespace[]> {
+  const where = { OR: [{ namespace }, { hosts: { hasSome: [...hosts] } }] };
+  return (await prisma.teamNamespace.findMany({ where })).map(toTeamNamespace);
 }
 
 function toTeamNamespace(row: Model.TeamNamespace): TeamNamespace {

@@ -26,7 +26,10 @@ export type Comparison = {
   readonly demand: Demand | null;
   readonly namespace: string;
 } & Room &
-  Pick<Surroundings, 'allowedHosts' | 'expectsIngressAddress' | 'reported' | 'nowMs'>;
+  Pick<
+    Surroundings,
+    'allowedHosts' | 'hostsOfOtherTeams' | 'expectsIngressAddress' | 'reported' | 'nowMs'
+  >;
 
 /** With a risk, the change is refused unless it accepts that risk. */
 export type Finding = Warning & {
@@ -43,13 +46,8 @@ export type Advice = {
 
 export function toComparison(proposal: Proposal, surroundings: Surroundings): Comparison {
   const { change, state, calls } = proposal;
-  const {
-    healthySpec,
-    allowedHosts,
-    expectsIngressAddress = false,
-    reported = [],
-    nowMs,
-  } = surroundings;
+  const { healthySpec, allowedHosts, hostsOfOtherTeams = [], reported = [] } = surroundings;
+  const { expectsIngressAddress = false, nowMs } = surroundings;
   const next = toMergedDeployment(state.deployment, calls);
   const after = toUsageAfter(proposal, surroundings);
   // This saves the drift check a second record for each of thousands of deployments.
@@ -65,6 +63,7 @@ export function toComparison(proposal: Proposal, surroundings: Surroundings): Co
     ...toRoom(surroundings),
     namespace: change.identity.namespace,
     allowedHosts,
+    hostsOfOtherTeams,
     expectsIngressAddress,
     reported,
     nowMs,

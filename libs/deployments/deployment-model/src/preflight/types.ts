@@ -86,6 +86,8 @@ export type Surroundings = {
   readonly namespacePods?: readonly Pod[] | undefined;
   /** The hosts of the namespace's team, such as `*.shop.example.com`. */
   readonly allowedHosts?: readonly string[] | undefined;
+  /** The team's wildcards don't include those that these teams list exactly. */
+  readonly hostsOfOtherTeams?: readonly string[];
   /** By `NAMESPACE/NAME`. Null: it doesn't exist. */
   readonly gateways?: ReadonlyMap<string, Gateway | null | undefined>;
   readonly ingressClasses?: IngressClasses | undefined;

@@ -11,13 +11,16 @@ import type { Route } from '../usage/routes.ts';
  * keeps such a host for as long as its Ingress or HTTPRoute serves it.
  */
 export function rejectForbiddenHosts(comparison: Comparison): Rejection[] {
-  const { before, after, namespace, allowedHosts } = comparison;
+  const { before, after, namespace, allowedHosts, hostsOfOtherTeams = [] } = comparison;
   if (allowedHosts === undefined) return [];
   const team = { isOpen: true, hosts: allowedHosts };
   return after.routes.flatMap(({ host, address, field }) => {
     const isKept = before.routes.some((route) => route.address === address);
     if (isKept || field === null) return [];
-    const message = describeHostRejection(host, { namespace, team });
+    const isTaken = hostsOfOtherTeams.includes(host) && !allowedHosts.includes(host);
+    const message = isTaken
+      ? `must not be ${host}, which belongs to another namespace`
+      : describeHostRejection(host, { namespace, team });
     return message === null ? [] : { code: 'policy-violation', field, message };
   });
 }
@@ -84,5 +87,5 @@ function isServed({ address }: Route, routes: readonly Route[]): boolean {
 }
 
 function formatRoutes(routes: readonly Route[]): string {
-  return formatNames(routes.map(({ address }) => address));
+  return formatNames([...new Set(routes.map(({ address }) => address))]);
 }
