@@ -41,7 +41,7 @@ export async function installTraefik(): Promise<string> {
     '--entrypoints.websecure.address=:443',
     '--entrypoints.websecure.http.tls=true',
     '--providers.kubernetesingress.ingressendpoint.ip=$(NODE)',
-    `--providers.kubernetesgateway=${settings.gatewayCrds !== ''}`,
+    ...(settings.gatewayCrds ? ['--providers.kubernetesgateway.statusaddress.ip=$(NODE)'] : []),
     ...readDocumentedValues('additionalArguments').additionalArguments,
   ];
   const env = [{ name: 'NODE', valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } } }];

@@ -147,6 +147,8 @@ describe.skipIf(!settings.gatewayCrds)('with GATEWAY_CRDS', () => {
     expect(Object.keys(counts)).toEqual(['200']);
     expect(await listVersions()).not.toContain('Ingress');
     expect(await why()).toContain('Healthy');
+    const details = await deployer.succeed('get', 'deployment', 'web', ...inShop);
+    expect(details).toContain(`${traefik} (A record)`);
   });
 
   it('opens and closes a preview with the same file', async () => {

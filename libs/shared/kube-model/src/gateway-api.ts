@@ -24,15 +24,14 @@ export type ParentReference = {
   readonly sectionName?: string;
 };
 
-type HttpRouteRule = {
+export type HttpRouteRule = {
   readonly matches?: readonly { readonly path?: { type?: string; value?: string } }[];
   readonly backendRefs?: readonly {
     readonly group?: string;
     readonly kind?: string;
     readonly name: string;
-    readonly port?: number;
+    readonly port?: number | undefined;
     readonly weight?: number;
-    readonly filters?: readonly object[];
   }[];
 };
 

@@ -112,7 +112,10 @@ const ingress = Type.Object(
     ),
     tlsSecret: Type.Optional(subdomain('A Secret with the certificate for all hosts.')),
   },
-  { ...closed, description: 'An Ingress of the same name, for the first port of `service`.' },
+  {
+    ...closed,
+    description: 'An Ingress or HTTPRoute of the same name, for the first port of `service`.',
+  },
 );
 
 const autoscale = Type.Object(

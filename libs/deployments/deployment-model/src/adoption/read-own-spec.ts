@@ -6,7 +6,7 @@ import { type ClusterState, createdFor, readCronJobEntries } from '../changes/in
 import { getOwnedFields } from '../changes/lost-fields.ts';
 import { compact, type Fields, getMember, toFields, toItems, unlessEmpty } from '../pod/fields.ts';
 import { findFilesName, listFilesMounts } from '../spec/files.ts';
-import { findOwnRule, toIngressShape } from '../spec/http-route.ts';
+import { findOwnRule, listPaths, toIngressShape } from '../spec/http-route.ts';
 import { annotationNames, type DeploymentSpec } from '../spec/index.ts';
 import { needsPreStop, withoutPreStop } from '../spec/pre-stop.ts';
 import { issuerAnnotation } from '../spec/service-manifest.ts';
@@ -58,10 +58,14 @@ export function readOwnSpec(
   return spec as DeploymentSpec;
 }
 
-/** Without the rules that an admin has added. */
+/** Without the rules, matches and backends that an admin has added. */
 function toOwnShape(route: HttpRoute, applied: DeploymentSpec | undefined): Ingress {
-  const index = findOwnRule(route, [applied?.ingress?.path ?? '/']);
-  const rules = route.spec?.rules?.slice(index, index + 1) ?? [];
+  const known = applied?.ingress?.path ?? '/';
+  const rule = route.spec?.rules?.[findOwnRule(route, [known])] ?? {};
+  const paths = listPaths(rule);
+  const value = paths.includes(known) ? known : (paths[0] ?? known);
+  const backendRefs = (rule.backendRefs ?? []).filter(({ name }) => name === route.metadata.name);
+  const rules = [{ matches: [{ path: { value } }], backendRefs }];
   return toIngressShape({ ...route, spec: { ...route.spec, rules } });
 }
 

@@ -120,6 +120,31 @@ describe("an admin's edits of a route", () => {
     expect(patchRoute(change, live(edited, { spec: patched }))).toEqual(patched);
   });
 
+  it('include further conditions, matches and backends of our rule', () => {
+    const headers = [{ name: 'X-Key', value: 'secret' }];
+    const [health, canary] = [{ path: { value: '/health' } }, { name: 'canary', port: 80 }];
+    const matches = [health, { ...ours?.matches?.[0], headers }];
+    const rule = { matches, backendRefs: [canary, { ...ours?.backendRefs?.[0], weight: 9 }] };
+    const guarded = live(route, { spec: { rules: [theirs, rule] } });
+    const dependents = toDependents({ HTTPRoute: [guarded] });
+    expect(listDrift({ HTTPRoute: [guarded] })).toEqual([]);
+    expect(readOwnSpec(deployment, 'web', dependents, published).ingress).toEqual(ingress);
+    expect(patchRoute(change, guarded)?.rules).toMatchObject([
+      theirs,
+      {
+        matches: [health, { path: { value: '/store' }, headers }],
+        backendRefs: [canary, { port: 81, weight: 9 }],
+      },
+    ]);
+  });
+
+  it('are undone if they change the path of our rule, or remove the rule', () => {
+    const moved = { ...ours, filters, matches: [{ path: { value: '/moved' } }] };
+    const repair = (rules: object[]) => patchRoute({ ingress }, live(route, { spec: { rules } }));
+    expect(repair([theirs, moved])?.rules).toEqual([theirs, { ...ours, filters }]);
+    expect(repair([theirs])?.rules).toEqual([theirs, ours]);
+  });
+
   it("aren't exported", () => {
     const dependents = toDependents({ HTTPRoute: [edited] });
     expect(readOwnSpec(deployment, 'web', dependents, published).ingress).toEqual(ingress);

@@ -1,7 +1,14 @@
 /** The HTTPRoute of a deployment, and the choice between it and an Ingress. See ADR 0115. */
 
-import type { HttpRoute } from '@windlass/kube-model';
-import { findOwnRule, gatewayAnnotation, parseGateway, toHttpRoute } from '../spec/http-route.ts';
+import { assert } from '@windlass/base';
+import type { HttpRoute, HttpRouteRule } from '@windlass/kube-model';
+import {
+  findOwnRule,
+  gatewayAnnotation,
+  listPaths,
+  parseGateway,
+  toHttpRoute,
+} from '../spec/http-route.ts';
 import type { ClusterState, DependentRow, DesiredChange } from './objects.ts';
 import { canWriteDependent } from './ownership.ts';
 
@@ -50,10 +57,7 @@ export function findOwnRoute(
   return dependents.HTTPRoute?.find((each) => canWriteDependent(routeRow, each, change)) ?? null;
 }
 
-/**
- * Keeps the parents, the other rules, and what an admin has added to our rule, such as a filter for
- * authentication. Our rule already has the new path if an earlier attempt has written it.
- */
+/** Keeps the parents and the other rules. An earlier attempt may have written our new path. */
 function withAdminFields(
   manifest: HttpRoute,
   route: HttpRoute,
@@ -61,14 +65,36 @@ function withAdminFields(
   old: HttpRoute | null,
 ): HttpRoute {
   const { parentRefs, rules: live = [] } = route.spec ?? {};
-  const [ours] = manifest.spec?.rules ?? [];
-  const paths = [old?.spec?.rules?.[0], ours].map((rule) => rule?.matches?.[0]?.path?.value);
+  const [ours = {}] = manifest.spec?.rules ?? [];
+  const paths = [...(old?.spec?.rules ?? []), ours].flatMap(listPaths);
   const index = findOwnRule(route, paths);
-  const filters = live[index]?.backendRefs?.[0]?.filters;
-  const backendRefs = (ours?.backendRefs ?? []).map((each) => ({
-    ...each,
-    ...(filters && { filters }),
-  }));
-  const rules = live.toSpliced(index, 1, { ...live[index], ...ours, backendRefs });
+  const found = live[index];
+  const rules = found ? live.with(index, mergeRule(found, ours, paths)) : [...live, ours];
   return { ...manifest, spec: { ...manifest.spec, parentRefs, rules } };
+}
+
+/**
+ * Only sets the path and the Service's port. All else may protect the site, such as a filter for
+ * authentication, or a header that requests must have.
+ *
+ * @param paths our old and our new one
+ */
+function mergeRule(live: HttpRouteRule, ours: HttpRouteRule, paths: readonly string[]) {
+  const { matches = [], backendRefs = [] } = live;
+  const [ownMatch] = ours.matches ?? [];
+  const [ownBackend] = ours.backendRefs ?? [];
+  assert(ownMatch !== undefined && ownBackend !== undefined, 'our rule is complete');
+
+  // If an admin has changed the path, all matches move back to ours, with their conditions.
+  const withOwnPath = matches.filter(({ path }) => paths.includes(path?.value ?? '/'));
+  const moved = withOwnPath.length > 0 ? withOwnPath : matches;
+  const { name, port } = ownBackend;
+  const hasOwnBackend = backendRefs.some((each) => each.name === name);
+  return {
+    ...live,
+    matches: matches.map((each) => (moved.includes(each) ? { ...each, ...ownMatch } : each)),
+    backendRefs: hasOwnBackend
+      ? backendRefs.map((each) => (each.name === name ? { ...each, port } : each))
+      : [ownBackend],
+  };
 }

@@ -2,6 +2,7 @@
 import {
   gatewayGroup,
   type HttpRoute,
+  type HttpRouteRule,
   type Ingress,
   type ParentReference,
 } from '@windlass/kube-model';
@@ -58,12 +59,24 @@ export function toHttpRoute(
   };
 }
 
-/** The index of our rule among those of an admin. It has one of these paths, or else is the first. */
-export function findOwnRule({ spec }: HttpRoute, paths: readonly (string | undefined)[]): number {
+/**
+ * The index of our rule among those of an admin, or -1. It has one of these paths, preferably without
+ * further conditions. If an admin has changed its path, it is the first that leads to our Service.
+ */
+export function findOwnRule({ metadata, spec }: HttpRoute, paths: readonly string[]): number {
   const rules = spec?.rules ?? [];
-  const findIndex = (value: string | undefined) =>
-    rules.findIndex(({ matches }) => isSameJson(matches, [{ path: { type: pathType, value } }]));
-  return paths.map(findIndex).find((index) => index >= 0) ?? 0;
+  const byPath = paths.flatMap((value) => [
+    rules.findIndex(({ matches }) => isSameJson(matches, [{ path: { type: pathType, value } }])),
+    rules.findIndex((rule) => listPaths(rule).includes(value)),
+  ]);
+  const byService = rules.findIndex(({ backendRefs = [] }) =>
+    backendRefs.some(({ name }) => name === metadata.name),
+  );
+  return byPath.find((index) => index >= 0) ?? byService;
+}
+
+export function listPaths({ matches = [] }: HttpRouteRule): string[] {
+  return matches.map(({ path }) => path?.value ?? '/');
 }
 
 /** The same hosts, paths and ports, for the code that reads them from an Ingress. */

@@ -10,7 +10,7 @@ export type DeploymentSpec = PodFields & {
   readonly revisionHistoryLimit?: number;
   /** A Service of the same name in front of the pods. */
   readonly service?: ServiceSpec;
-  /** An Ingress of the same name, for the first port of the Service. */
+  /** An Ingress or HTTPRoute of the same name, for the first port of the Service. */
   readonly ingress?: IngressSpec;
   /** A HorizontalPodAutoscaler of the same name. It sets the replicas. */
   readonly autoscale?: Autoscale;

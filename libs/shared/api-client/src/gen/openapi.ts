@@ -1808,7 +1808,7 @@ export interface components {
                     appProtocol?: string;
                 }[];
             };
-            /** @description An Ingress of the same name, for the first port of `service`. */
+            /** @description An Ingress or HTTPRoute of the same name, for the first port of `service`. */
             ingress?: {
                 /** @description Host name. The annotation `windlass.dev/hosts` of the team's namespace must allow it. */
                 host: string;
@@ -2187,7 +2187,7 @@ export interface components {
                     appProtocol?: string;
                 }[];
             };
-            /** @description An Ingress of the same name, for the first port of `service`. */
+            /** @description An Ingress or HTTPRoute of the same name, for the first port of `service`. */
             ingress?: {
                 /** @description Host name. The annotation `windlass.dev/hosts` of the team's namespace must allow it. */
                 host: string;
@@ -2511,7 +2511,7 @@ export interface components {
                     appProtocol?: string;
                 }[];
             };
-            /** @description An Ingress of the same name, for the first port of `service`. */
+            /** @description An Ingress or HTTPRoute of the same name, for the first port of `service`. */
             ingress?: {
                 /** @description Host name. The annotation `windlass.dev/hosts` of the team's namespace must allow it. */
                 host: string;

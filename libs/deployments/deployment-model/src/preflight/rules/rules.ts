@@ -23,6 +23,7 @@ import {
   findUnservedIngress,
   findUnservedRoute,
   rejectIgnoredAnnotations,
+  rejectSharedPath,
   rejectUnservedHosts,
 } from './serving.ts';
 import { findClaimSwaps, findDatabaseSwaps } from './swaps.ts';
@@ -41,6 +42,7 @@ export const rules = {
     rejectForbiddenHosts,
     rejectUnservedHosts,
     rejectIgnoredAnnotations,
+    rejectSharedPath,
     rejectMissingCertificate,
     rejectOversizedPods,
     rejectOversizedRelease,

@@ -65,6 +65,17 @@ const annotated = (value: string): Situation => ({
 });
 const aliases = (count: number) =>
   publish({ aliases: Array.from({ length: count }, (_, index) => `a${index}.shop.test`) });
+const listedByOthers = (own: string): Situation => ({
+  ...behind(),
+  published: [],
+  allowedHosts: [own],
+  hostsOfOtherTeams: ['a.shop.test'],
+});
+const toRule = (value: string) => ({
+  matches: [{ path: { type: 'PathPrefix', value } }],
+  backendRefs: [{ name: 'web', port: 80 }],
+});
+const withRule = (path: string) => editRoute({ spec: { rules: [toRule('/'), toRule(path)] } });
 const rejected = failed('Accepted', 'NotAllowedByListeners');
 const inOwnNamespace = { allowedRoutes: { namespaces: { from: 'Same' } } };
 const noHost = 'object-missing ingress.host';
@@ -90,6 +101,22 @@ const cases: [name: string, verdict: string, before: Fields, after: Fields, Situ
     site,
     { ...editRoute({ spec: { hostnames: ['edited.shop.test'] } }), allowedHosts: [] },
   ],
+  [
+    'another team lists the host of a deleted route',
+    'policy-violation ingress.host',
+    site,
+    site,
+    listedByOthers('*.shop.test'),
+  ],
+  ['both teams list it', 'edit-undone', site, site, listedByOthers('a.shop.test')],
+  [
+    "the path moves to an admin's rule",
+    'policy-violation ingress.path',
+    site,
+    publish({ path: '/admin' }),
+    withRule('/admin/'),
+  ],
+  ["an admin's rule has the same path", '', site, site, withRule('/')],
   ['the route still has a lost host', '', site, site, { ...behind(), allowedHosts: [] }],
   ['all hosts change', 'unsafe-change ingress', site, publish({ host: 'b.shop.test' }), behind()],
   [

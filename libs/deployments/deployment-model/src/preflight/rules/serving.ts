@@ -64,6 +64,14 @@ export function rejectIgnoredAnnotations(comparison: Comparison): Rejection[] {
   });
 }
 
+/** Our rule would hide the admin's rule and its filters, and the two couldn't be told apart again. */
+export function rejectSharedPath({ before, after }: Comparison): Rejection[] {
+  const { route } = after.serving;
+  if (!route?.isPathShared || route.path === before.serving.route?.path) return [];
+  const message = `must not be ${route.path || '/'}, because an admin has added a rule for that path to the HTTPRoute ${route.name}. Ask an admin to remove that rule first`;
+  return [{ code: 'policy-violation', field: 'ingress.path', message }];
+}
+
 export function findIgnoredOptions({ after }: Comparison): Finding[] {
   return after.serving.ignoredOptions.map(({ field }) => ({
     code: 'field-ignored',

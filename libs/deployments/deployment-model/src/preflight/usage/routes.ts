@@ -27,6 +27,6 @@ export function listRoutes({ spec, ingress, httpRoute }: Version): Route[] {
   return routes.toSorted((left, right) => compareText(left.address, right.address));
 }
 
-function withoutFinalSlash(address: string): string {
+export function withoutFinalSlash(address: string): string {
   return address.replace(/\/+$/, '');
 }

@@ -12,9 +12,10 @@ import {
   type ParentReference,
   toGatewayName,
 } from '@windlass/kube-model';
-import { gatewayAnnotation } from '../../spec/http-route.ts';
+import { gatewayAnnotation, listPaths } from '../../spec/http-route.ts';
 import { memberPath } from '../../spec/index.ts';
 import type { IngressClasses, Surroundings } from '../types.ts';
+import { withoutFinalSlash } from './routes.ts';
 import type { Version } from './version.ts';
 
 export type Serving = {
@@ -42,6 +43,10 @@ type IngressFacts = {
 export type RouteFacts = {
   readonly name: string;
   readonly hosts: readonly string[];
+  /** That of the spec, without a final slash. */
+  readonly path: string;
+  /** Whether a rule of an admin has that path too. */
+  readonly isPathShared: boolean;
   readonly parents: readonly Parent[];
   /** How long the controllers have had to report on it. */
   readonly waitedMs: number;
@@ -106,7 +111,7 @@ function findClassProblem(
 
 function toRouteFacts(
   route: HttpRoute,
-  { calls }: Version,
+  { spec, calls }: Version,
   { gateways, nowMs }: Surroundings,
 ): RouteFacts {
   // The controller hasn't seen a new spec. Every revision also writes its number to the metadata.
@@ -123,9 +128,15 @@ function toRouteFacts(
       conditions: listCurrentConditions(route, status?.conditions),
     };
   });
+  const path = withoutFinalSlash(spec.ingress?.path ?? '/');
+  const withPath = (route.spec?.rules ?? []).filter((rule) =>
+    listPaths(rule).map(withoutFinalSlash).includes(path),
+  );
   return {
     name: route.metadata.name ?? '',
     hosts: route.spec?.hostnames ?? [],
+    path,
+    isPathShared: withPath.length > 1,
     parents,
     waitedMs: isWritten ? 0 : getWaitedMs(route, nowMs),
   };
