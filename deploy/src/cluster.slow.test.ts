@@ -163,7 +163,6 @@ const forApplications = [
     'poddisruptionbudgets.policy',
   ].flatMap((resource) => of(resource, 'get', 'list', 'create', 'patch', 'delete')),
   ...of('serviceaccounts', 'get', 'create'),
-  ...of('gateways.gateway.networking.k8s.io', 'get'),
   ...of('certificates.cert-manager.io', 'list'),
   ...of('certificaterequests.cert-manager.io', 'list'),
   ...of('challenges.acme.cert-manager.io', 'list'),
@@ -250,7 +249,11 @@ describe('the permissions', { timeout: 180_000 }, () => {
     const storage = ['storageclasses.storage.k8s.io', 'persistentvolumes'].flatMap((each) =>
       of(each, 'list'),
     );
-    await granted(chart, elsewhere, [...still, ...storage]);
+    const routing = [
+      ...of('gateways.gateway.networking.k8s.io', 'get'),
+      ...of('ingressclasses.networking.k8s.io', 'list'),
+    ];
+    await granted(chart, elsewhere, [...still, ...storage, ...routing]);
     const writes = of('deployments.apps', 'create', 'patch', 'delete');
     expect(await listDenied(chart, elsewhere, writes)).toEqual(writes);
   });
