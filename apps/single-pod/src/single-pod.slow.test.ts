@@ -265,7 +265,8 @@ describe('two single pods', { timeout: 600_000 }, () => {
       );
     await expectNamespaces('ada', [changed, lost]);
 
-    const [example = ''] = shellExamples('docs/reference/teams.md');
+    const examples = shellExamples('docs/reference/teams.md');
+    const example = examples.find((each) => each.includes('localhost:8000')) ?? '';
     const script = example
       .replace('http://localhost:8000', `${await pods[0]?.url()}`)
       .replace('"shop"', `"${changed}"`);
