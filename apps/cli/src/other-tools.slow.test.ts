@@ -169,11 +169,15 @@ it('lets Reloader restart the pods, but no job', async () => {
   const headers = { 'x-user-id': 'ada', 'content-type': 'application/json' };
   const body = JSON.stringify({ job: 'nightly' });
   expect((await fetch(runs, { method: 'POST', headers, body })).status).toBe(202);
-  for (const kind of ['jobs', 'cronjobs']) {
-    const { text } = await kube.send('GET', `/apis/batch/v1/namespaces/${namespace}/${kind}`);
+  const list = async (kind: string) =>
+    (await kube.send('GET', `/apis/batch/v1/namespaces/${namespace}/${kind}`)).text;
+  for (const text of [await list('jobs'), await list('cronjobs')]) {
     expect(text).toContain(name);
     expect(text).not.toContain('reloader.stakater.com');
   }
+  // The run never ends, and later tests expect no other Jobs.
+  await run(`delete ${name} --yes`);
+  await eventually(async () => expect(await list('jobs')).not.toContain(name));
 });
 
 it('fails if the pods are stopped during the wait, but not if they were stopped before', async () => {
