@@ -130,6 +130,9 @@ function scheduler({ credentials }: ControlPlane): string[] {
     `--kubeconfig=${credentials.kubeconfigPath('kube-scheduler')}`,
     '--secure-port=0',
     '--leader-elect=false',
+    // If it sees a pod before the pod's new volume claim, it can miss the claim's events. By
+    // default, it then only tries again after five minutes.
+    '--pod-max-in-unschedulable-pods-duration=5s',
     `--kube-api-qps=${clientRequestsPerSecond}`,
     `--kube-api-burst=${clientRequestsBurst}`,
     '--profiling=false',
