@@ -199,8 +199,9 @@ it('uses no new kind for a spec without the fields of a whole application', asyn
   await update('plain', (spec) => ({ ...spec, image: 'nginx:1.28', replicas: 2 }));
   const deleted = await fixture.finished(await fixture.change('plain', 'DELETE'));
   expect(deleted.status).toBe('SUCCESS');
-  // The drift check lists the Ingresses of the other tests.
+  // The drift check lists these for the deployments of the other tests.
   calls.delete('listAll ingresses');
+  calls.delete('listAll httproutes');
   // Any deployment can have one-off commands. This request may be denied.
   calls.delete('listMetadata jobs');
   // The preflight check continues without this permission too.
