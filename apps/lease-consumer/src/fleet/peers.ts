@@ -23,9 +23,6 @@ const incarnationPattern = /^[\w-]{1,64}$/;
 /** No shard has this ID, so the response contains no record. */
 const unusedShardId = 'none';
 
-/** The caller waits no longer than this, and then checks again. */
-const outputDeadlineMs = 1_000;
-
 export function createNatsPeers(
   { bus, getSubject, stream }: Pick<JetstreamOutput, 'bus' | 'getSubject' | 'stream'>,
   settings: Pick<LeaseConsumerSettings, 'applicationName' | 'natsSubjectPrefix'>,
@@ -50,8 +47,8 @@ export function createNatsPeers(
     probe: async (incarnation) =>
       incarnationPattern.test(incarnation) ? probe(bus, getPingSubject(incarnation)) : 'unknown',
     // Only the leader of the stream responds to this request.
-    isOutputAvailable: async () =>
-      (await fetchLastOnSubject(bus, stream, getSubject(unusedShardId), outputDeadlineMs)).ok,
+    isOutputAvailable: async (deadlineMs) =>
+      (await fetchLastOnSubject(bus, stream, getSubject(unusedShardId), deadlineMs)).ok,
     report: (incarnation) => {
       const message = encodeMessage(WorkerAbsentSchema, { incarnation });
       publishCore(bus, { subject: reportSubject, ...message });

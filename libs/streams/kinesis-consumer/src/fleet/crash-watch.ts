@@ -96,7 +96,8 @@ export class CrashWatch {
   /** If it isn't, the broker may be stopping, or this worker's server may be the one cut off. */
   async #isOutputAvailable(): Promise<boolean> {
     const { peers, ports } = this.#deps;
-    return (await within(ports.time, outputCheckMs, peers.isOutputAvailable())) === true;
+    const checking = peers.isOutputAvailable(outputCheckMs);
+    return (await within(ports.time, outputCheckMs, checking)) === true;
   }
 
   async #probe(watched: Watched): Promise<void> {
