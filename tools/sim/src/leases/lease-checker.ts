@@ -21,14 +21,15 @@ import {
 } from '@windlass/stream-model';
 import { InvariantViolation } from '../world/world.ts';
 
-/** KCL workers write metrics every 30 s, so every worker has noticed them by then. */
+/** KCL workers write metrics every 30 s, so a worker that reads the table notices them by then. */
 const noticeMs = 40_000;
 
 export class LeaseChecker {
   readonly #fleet: FleetModel;
   /** Every process that was started and isn't dead. */
   readonly #workers = new Set<FleetWorker>();
-  readonly #startedMs = new WeakMap<FleetWorker, number>();
+  /** Before its first lease, a worker may have been cut off from the table since its start. */
+  readonly #firstTakenMs = new WeakMap<FleetWorker, number>();
   /** The name of each process that was started, by its incarnation. */
   readonly #names = new Map<string, string>();
   /** `lease owner`: an earlier process with this name gave it away, unaware of the later one. */
@@ -59,7 +60,6 @@ export class LeaseChecker {
   started(worker: FleetWorker): void {
     this.#workers.add(worker);
     this.#names.set(worker.incarnation, worker.name);
-    this.#startedMs.set(worker, this.#fleet.time.nowMs);
   }
 
   /**
@@ -69,6 +69,7 @@ export class LeaseChecker {
    * The same goes for a worker that was suspected although it was running.
    */
   taken(taker: FleetWorker, shardId: string, reason: string): void {
+    if (!this.#firstTakenMs.has(taker)) this.#firstTakenMs.set(taker, this.#fleet.time.nowMs);
     if (reason === 'adopted' && this.#fleet.tables.kcl.assigns) return;
     // An earlier process that doesn't know yet that it was replaced. The output rejects its writes.
     if (this.#fleet.workers.get(taker.name) !== taker) return;
@@ -93,8 +94,8 @@ export class LeaseChecker {
   /** While KCL balances the leases, our workers must not. */
   handedOver(worker: FleetWorker, shardId: string, reason: string, besideKclMs: number): void {
     const isKclBalancing = besideKclMs >= noticeMs && this.#fleet.tables.kcl.assigns;
-    const startedMs = this.#startedMs.get(worker) ?? this.#fleet.time.nowMs;
-    if (!isKclBalancing || this.#fleet.time.nowMs - startedMs < noticeMs) return;
+    const firstTakenMs = this.#firstTakenMs.get(worker) ?? this.#fleet.time.nowMs;
+    if (!isKclBalancing || this.#fleet.time.nowMs - firstTakenMs < noticeMs) return;
     const isResponse = ['asked', 'leaving', 'unable'].includes(reason);
     this.#mustHold(isResponse, 'no balancing while KCL balances', () => {
       return `${worker.name} hands ${shardId} over: ${reason}`;
