@@ -1,14 +1,17 @@
 /**
- * Makes an hour have the events of many days. Users have no reason to change these constants, so
- * they aren't settings. probe.ts replaces them while an app loads its code.
+ * Makes an hour have the events of many days, and makes the caches so small that they are full after
+ * the warm-up. Users have no reason to change these constants, so they aren't settings. probe.ts
+ * replaces them while an app loads its code.
  */
 import { changeSources } from '@windlass/testkit/bugs';
 
 export const activityRetentionMs = 60_000;
+const cacheEntries = 50;
 
 const constants = {
   'apps/api/src/background/housekeeping.ts': { activityRetentionMs, pruneMs: 5_000 },
   'apps/api/src/overview/sources.ts': { changesAgeMs: 60_000 },
+  'apps/api/src/server.ts': { rateLimitedUsersMax: cacheEntries },
   'apps/lease-consumer/src/fleet/replicas.ts': { relistMs: 5_000 },
   'apps/lockmgr-node/src/replica/snapshots.ts': { logBytesMin: 65_536, retainedEntries: 200 },
   'apps/lockmgr-node/src/services/token-ages.ts': { sampleIntervalMs: 1_000, retentionMs: 60_000 },
@@ -16,6 +19,7 @@ const constants = {
   'apps/watcher/src/config.ts': { relistMs: 10_000 },
   'apps/worker/src/bulkhead.ts': { rememberMs: 30_000 },
   'apps/worker/src/recovery/check-loop.ts': { listIntervalMs: 20_000 },
+  'apps/worker/src/sync/recorded-versions.ts': { entriesMax: cacheEntries },
   'libs/locks/wal/src/limits.ts': { segmentBytesDefault: 262_144 },
   'libs/shared/kube/src/limits.ts': {
     idleSocketMs: 1_000,
@@ -39,6 +43,13 @@ const keepAlive = {
   to: 'keepAliveTimeoutMs: 3_000',
 };
 
+/** A route with its own rate limit has its own counters, by default for 5,000 users. */
+const routeRateLimits = ['connection.ts', 'events.ts'].map((name) => ({
+  file: `apps/api/src/common/cluster/${name}`,
+  from: 'RateLimit = { ',
+  to: `RateLimit = { cache: ${cacheEntries}, `,
+}));
+
 /**
  * The new text of each changed file, by its absolute path.
  *
@@ -51,5 +62,5 @@ export function shortenIntervals(): ReadonlyMap<string, string> {
       return { file, from, to: `${from}${value} ?? ` };
     }),
   );
-  return changeSources([...changes, keepAlive]);
+  return changeSources([...changes, keepAlive, ...routeRateLimits]);
 }
