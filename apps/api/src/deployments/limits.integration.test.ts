@@ -91,7 +91,7 @@ describe('a page', () => {
     const pages = [];
     let query = '';
     do {
-      const { body } = await api.call(user, 'GET', `${deployments}/${path}${query}`);
+      const { body } = await api.call(user, 'GET', `${deployments}${path}${query}`);
       pages.push(body.items.map(({ revision }: { revision: number }) => revision));
       query = body.nextCursor === null ? '' : `?cursor=${body.nextCursor}`;
     } while (query !== '');
@@ -101,12 +101,22 @@ describe('a page', () => {
   it('of the history ends when its specs and their predecessors have 1 MiB', async () => {
     const { identifier } = await createOversized();
     for (const replicas of [2, 3, 4, 5]) await post(`${identifier}/scale`, { replicas });
-    expect(await readPages('alice', `${identifier}/history`)).toEqual([[5, 4], [3, 2], [1]]);
+    expect(await readPages('alice', `/${identifier}/history`)).toEqual([[5, 4], [3, 2], [1]]);
   });
 
   it('of requests ends at 1 MiB', async () => {
     for (let count = 0; count < 6; count += 1) await createOversized('bob');
-    expect((await readPages('bob', 'requests')).map((page) => page.length)).toEqual([4, 2]);
+    expect((await readPages('bob', '/requests')).map((page) => page.length)).toEqual([4, 2]);
+  });
+
+  it('of deployments ends at 1 MiB, even if PostgreSQL has compressed them', async () => {
+    for (let count = 0; count < 6; count += 1) await running('carol');
+    const labels = JSON.stringify(toNote(240).annotations);
+    await api.requests.transaction(
+      (tx) => tx.$executeRaw`
+        UPDATE deployments SET labels = ${labels}::jsonb WHERE user_id = 'carol'`,
+    );
+    expect((await readPages('carol', '')).map((page) => page.length)).toEqual([4, 2]);
   });
 });
 

@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { shortName } from '@windlass/base';
 import { secrets } from '@windlass/kube';
+import { secretLabel } from '@windlass/kube-model';
 import { connectForTest } from '@windlass/postgres/testing';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -154,6 +155,22 @@ describe('secrets', () => {
     const first = (await api.call('erin', 'GET', `${getPath()}?limit=1`)).body;
     const rest = await fetchItems('erin', `${getPath()}?cursor=${first.nextCursor}`, 'name');
     expect([first.items[0].name, ...rest]).toEqual(['full', 'merged']);
+  });
+
+  it('are listed in pages of about 1 MiB', async () => {
+    const { namespace } = api;
+    const keys = Array.from({ length: 2_400 }, (_, index) => String(index).padEnd(250, 'k'));
+    const data = Object.fromEntries(keys.map((key) => [key, '']));
+    const names = ['big-1', 'big-2', 'big-3'];
+    for (const name of names) {
+      const metadata = { namespace, name, labels: { [secretLabel]: 'true' } };
+      await api.kube().create(secrets, { metadata, data }, { fieldManager: 'kubectl' });
+    }
+    const first = (await api.call('erin', 'GET', getPath())).body;
+    const rest = await fetchItems('erin', `${getPath()}?cursor=${first.nextCursor}`, 'name');
+    expect(first.items).toMatchObject([{ name: 'big-1' }, { name: 'big-2' }]);
+    expect(rest[0]).toBe('big-3');
+    for (const name of names) await api.kube().delete(secrets, { namespace, name });
   });
 
   it('are audited with their keys, but not as accepted if Kubernetes rejects the change', async () => {

@@ -32,6 +32,7 @@ import {
   requireKube,
 } from '../common/cluster/connection.ts';
 import { type Caller, toActor } from '../common/http/caller.ts';
+import { countFitting } from '../common/http/page.ts';
 import { toPolicyError } from '../common/use-cases/errors.ts';
 import type { DeploymentDeps } from '../deployments/dependencies.ts';
 import { certificateFromName, findCertificateProblem } from '../tenancy/teams/hosts.ts';
@@ -86,7 +87,10 @@ export async function listSecrets(
     const secret = await orNull(kube.get(secrets, { namespace, name, deadlineMs }));
     if (secret !== null) items.push({ ...presentSecret(secret), ...getUsers(name) });
   }
-  return { items, next: names.length > limit ? { after: names[limit - 1] ?? '', id: '0' } : null };
+  const shown = items.slice(0, countFitting(items));
+  const last = shown.length < items.length ? shown.at(-1)?.name : names[limit - 1];
+  const hasMore = last !== undefined && last !== names.at(-1);
+  return { items: shown, next: hasMore ? { after: last, id: '0' } : null };
 }
 
 type ChangedSecret = ShownSecret & {

@@ -29,6 +29,8 @@ export type ScopedList = {
   readonly hiddenFrom?: Sql;
   /** `SELECT … FROM …` for the rows of the page. */
   readonly select: Sql;
+  /** See `limitBytes`. */
+  readonly rowBytes?: Sql;
 };
 
 export type ScopedPage = {
@@ -118,7 +120,7 @@ export function listInScope<Row>(
      WHERE ${key} = ANY(ARRAY(
        SELECT DISTINCT ${column} FROM (${selectKeys()}) parts ORDER BY ${column} ${order} LIMIT ${limit}))
      ORDER BY ${key} ${order}`;
-  return target.$queryRaw<Row[]>(limitBytes(rows));
+  return target.$queryRaw<Row[]>(limitBytes(rows, { rowBytes: list.rowBytes }));
 }
 
 /** Where to find the rows of a scope that are in the `requested` namespaces. Null: anywhere. */

@@ -10,16 +10,23 @@ export const pageBytesMax = 1_024 * 1_024;
 /** The column that `limitBytes` adds. Only the last row can have true, and never the first. */
 type Sized = { isOverflow?: boolean };
 
+type ByteLimit = {
+  readonly bytesMax?: number;
+  /** SQL: the size of the row `listed`. Default: its length as text. */
+  readonly rowBytes?: Sql | undefined;
+};
+
 /**
- * SQL: the first rows of a sorted query that fit into `bytesMax` as text, but at least one, and
- * then one more row with `isOverflow`. PostgreSQL evaluates `sized` only as far as it is read, so it
- * doesn't decompress the later rows.
+ * SQL: the first rows of a sorted query that fit into `bytesMax`, but at least one, and then one
+ * more row with `isOverflow`. PostgreSQL evaluates `sized` only as far as it is read, so it doesn't
+ * decompress the later rows.
  */
-export function limitBytes(sorted: Sql, bytesMax = pageBytesMax): Sql {
+export function limitBytes(sorted: Sql, limit: ByteLimit = {}): Sql {
+  const { bytesMax = pageBytesMax, rowBytes = sql`octet_length(listed::text)` } = limit;
   return sql`
     WITH sized AS MATERIALIZED (
       SELECT listed.*,
-             sum(octet_length(listed::text)) OVER so_far > (SELECT ${bytesMax}::int)
+             sum(${rowBytes}) OVER so_far > (SELECT ${bytesMax}::int)
                AND row_number() OVER so_far > 1 AS "isOverflow"
         FROM (${sorted}) listed
       WINDOW so_far AS (ROWS UNBOUNDED PRECEDING)

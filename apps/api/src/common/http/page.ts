@@ -31,6 +31,7 @@ type Filters<Query> = Omit<Query, 'limit' | 'cursor' | 'namespace' | 'team'> & {
  *
  * @param list name of the list, plus anything else that its cursors depend on, such as an
  *   identifier in the path
+ * @param read must end the page at about `pageBytesMax`
  * @throws WindlassError `invalid-cursor`, `cursor-filter-mismatch`, `forbidden`
  */
 export async function readPage<Query extends ListQuery, Row, Item>(
@@ -51,20 +52,17 @@ export async function readPage<Query extends ListQuery, Row, Item>(
   const binding = { list, userId: `${caller.role}:${caller.userId}`, filters };
   const after = cursor === undefined ? null : parsePosition(binding, cursor);
   const selected = { ...others, ...namespaceFilter(caller.teams, namespace, team) };
-  const readItems = async (count: number) => {
-    const { items, next } = await read(toScope(caller), selected, { limit: count, after });
-    return {
-      items: items.map((row) => present(row, caller.teams)),
-      nextCursor: next === null ? null : encodeCursor(binding, next),
-    };
+  const { items, next } = await read(toScope(caller), selected, { limit, after });
+  return {
+    items: items.map((row) => present(row, caller.teams)),
+    nextCursor: next === null ? null : encodeCursor(binding, next),
   };
-  const page = await readItems(limit);
-  // The stores limit the size of their rows, but an item can be larger, and secrets have no rows.
-  const fitting = countFitting(page.items);
-  return fitting < page.items.length ? readItems(fitting) : page;
 }
 
-/** How many of the items a page takes. It ends with the item that fills it. */
+/**
+ * How many of the items a page takes. It ends with the item that fills it. Only lists that aren't
+ * in PostgreSQL need this, because the stores end their pages themselves.
+ */
 export function countFitting(items: readonly unknown[]): number {
   let bytes = 0;
   for (const [index, item] of items.entries()) {

@@ -67,7 +67,7 @@ const selectApplied = (field: 'ingress' | 'jobs') => sql`
               ORDER BY r.revision DESC
               LIMIT 1) END -> ${field}::text`;
 
-/** The columns of DeploymentRow, for SQL on `deploymentTables`. */
+/** The columns of DeploymentRow, for SQL on `deploymentTables`. Add large ones to `deploymentBytes`. */
 export const deploymentColumns = sql`
   d.identifier, d.namespace, d.uid, d.resource_version::text AS "resourceVersion", d.generation,
   d.observed_generation AS "observedGeneration", d.revision, d.user_id AS "userId",
@@ -82,6 +82,30 @@ export const deploymentColumns = sql`
   ${selectLive(sql`created_by`)} AS "changedBy", ${selectLive(sql`created_at`)} AS "changedAt",
   CASE WHEN newest.status = 'FAILURE' THEN newest.revision::int END AS "failedRevision",
   ${selectApplied('ingress')} AS ingress, ${selectApplied('jobs')} AS jobs, d.cron_job_results AS "cronJobResults"`;
+
+const jsonColumns: readonly (keyof DeploymentRow)[] = [
+  'conditions',
+  'cronJobResults',
+  'drift',
+  'healthFacts',
+  'ingress',
+  'jobs',
+  'labels',
+  'outsideChanges',
+  'warnings',
+];
+
+/**
+ * SQL: the size of the columns of a DeploymentRow that can be large, for `limitBytes`. Converting
+ * the whole row to text would take half as long as reading it. `#> '{}'` decompresses a value.
+ */
+export const deploymentBytes = raw(
+  [
+    'octet_length(listed.image)',
+    'octet_length(listed."healthMessage")',
+    ...jsonColumns.map((name) => `coalesce(pg_column_size(listed."${name}" #> '{}'), 0)`),
+  ].join(' + '),
+);
 
 /** SQL on a row of deployments: it is Progressing, and the model's `isDownWithoutChange`. */
 export const isDownWithoutChange = (row: 'd' | 'w'): Sql =>

@@ -12,6 +12,7 @@ import {
 } from '@windlass/postgres/sql';
 import {
   type DeploymentRow,
+  deploymentBytes,
   deploymentColumns,
   deploymentHiddenFrom,
   deploymentTables,
@@ -63,4 +64,5 @@ const deploymentList: ScopedList = {
   where: sql`NOT d.tombstone`,
   hiddenFrom: deploymentHiddenFrom,
   select: sql`SELECT ${deploymentColumns} FROM ${deploymentTables}`,
+  rowBytes: deploymentBytes,
 };

@@ -69,7 +69,7 @@ export async function readStatuses(
   const revisions = await hotPath.$queryRaw<ListedRevisionRow[]>`
     SELECT newest.*
       FROM unnest(${names}::text[], ${ids}::uuid[]) AS selected (identifier, request_id),
-           LATERAL (${limitBytes(history, bytesEach)}) newest
+           LATERAL (${limitBytes(history, { bytesMax: bytesEach })}) newest
      ORDER BY newest.revision DESC`;
   return requests.map(({ deadLetter, adopted, ...request }) => {
     const isOwn = ({ identifier }: { identifier: string }) => identifier === request.identifier;
