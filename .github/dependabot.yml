@@ -56,10 +56,6 @@ updates:
     cooldown: { default-days: 7 }
     groups:
       java: { patterns: ["*"] }
-    ignore:
-      # Later major versions need a newer Maven than Debian 12 has.
-      - dependency-name: io.github.ascopes:protobuf-maven-plugin
-        update-types: ["version-update:semver-major"]
 
   # The other images are our own, or follow the versions of Node.js and NATS above.
   - package-ecosystem: docker

@@ -22,8 +22,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
-      # Debian 12 has the PostgreSQL 15, PgBouncer, Prometheus, Redis, Java 17, Maven and Chromium that .ci/run installs.
-      image: node:24-bookworm
+      # Debian 12 has the PostgreSQL 15, PgBouncer, Prometheus, Redis and Chromium that .ci/run installs.
+      image: node:26-bookworm
       # The tests kill processes, which init must reap, and mount a small disk.
       options: --init --privileged --shm-size=1g
     steps:
@@ -34,6 +34,10 @@ jobs:
       - name: Let Git read the last release's tag, which buf breaking compares with
         run: git config --system --add safe.directory '*'
       - uses: ./.github/actions/setup
+      - name: Install Java, Maven and Python, which are too old in Debian 12
+        run: |
+          micromamba create --yes --prefix /opt/languages --channel conda-forge openjdk=25 maven python=3.15
+          echo /opt/languages/bin >>"$GITHUB_PATH"
       - run: .ci/run
       - if: failure() || cancelled()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0

@@ -1,10 +1,10 @@
 # Builds the image of the service `cluster` of docker-compose.yml: the simulated Kubernetes of `make run`. Not for production.
-ARG NODE_VERSION=24.23.0
+ARG NODE_VERSION=26.15.1
 ARG NODE_IMAGE=node:${NODE_VERSION}-bookworm-slim
 
 # The programs of the parts `kubernetes` and `kwok` in libs/shared/testkit/src/servers/pins.ts. This stage doesn't run the
 # TypeScript that compiles them for `make run`, because an edit of the sources would then compile Kubernetes again.
-FROM golang:1.26-bookworm AS servers
+FROM golang:1.27-bookworm AS servers
 WORKDIR /src
 COPY tools/infra/go.mod tools/infra/go.sum ./
 COPY tools/infra/kubernetes kubernetes

@@ -1,6 +1,6 @@
 module windlass.dev/tools/infra
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/fullstorydev/grpcurl v1.9.3

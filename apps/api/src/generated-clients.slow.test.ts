@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { cp, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cacheDir, isMissing, succeed, temporaryFolder } from '@windlass/testkit';
+import { cacheDir, lacksPython, succeed, temporaryFolder } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from './testing/test-api.ts';
 
@@ -65,7 +65,7 @@ describe('a generated client keeps the fields that are not set', { timeout: dead
     expect(await checkClient('go', 'go run .')).toBe('202\n202\n202\n');
   });
 
-  it.skipIf(isMissing('python3-venv'))('Python, by openapi-python-client', async () => {
+  it.skipIf(lacksPython())('Python, by openapi-python-client', async () => {
     const venv = join(cacheDir(), 'openapi-python-client');
     if (!['pip', 'python'].every((name) => existsSync(join(venv, 'bin', name))))
       await succeed('python3', ['-m', 'venv', '--clear', venv]);

@@ -19,7 +19,7 @@ import { buildConsole, createApp, waitOptions } from './testing/stack.ts';
 
 const keycloakGuide = 'docs/operations/keycloak.md';
 const proxyGuide = 'docs/operations/oauth2-proxy.md';
-const lacksPrograms = kit.isMissing('chromium-headless-shell', 'maven', 'openjdk-17-jdk-headless');
+const lacksPrograms = kit.isMissing('chromium-headless-shell') || kit.lacksJava();
 /** Includes Keycloak's download and first start. */
 const setUpDeadlineMs = 1_200_000;
 

@@ -10,6 +10,6 @@ plugins:
     opt: &package
       - module=example.com/windlass/locks/gen
       - Mwindlass/lock/v1/lock.proto=example.com/windlass/locks/gen/lockv1
-  - local: [go, run, google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.6.0]
+  - local: [go, run, google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.6.2]
     out: examples/go/gen
     opt: *package

@@ -69,7 +69,7 @@ async function tool(command: string, args: readonly string[]): Promise<void> {
       error instanceof Error && 'stdout' in error
         ? `${error.message}\n${String(error.stdout)}`
         : '';
-    throw new Error(`${command} failed; Java 17 or later and Maven are needed\n${output}`, {
+    throw new Error(`${command} failed; Java 25 or later and Maven are needed\n${output}`, {
       cause: error,
     });
   }

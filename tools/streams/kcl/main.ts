@@ -1,6 +1,6 @@
 /**
  * `node tools/streams/kcl/main.ts [scenario …]` runs real KCL workers next to ours, and replaces
- * one kind with the other while a producer writes. Needs Java 17 and Maven. Each scenario takes 5
+ * one kind with the other while a producer writes. Needs Java 25 and Maven. Each scenario takes 5
  * to 15 minutes.
  */
 import { mkdirSync } from 'node:fs';

@@ -3,8 +3,9 @@ import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   eventually,
-  isMissing,
   type LockmgrCluster,
+  lacksJava,
+  lacksPython,
   type SecureLockmgr,
   startLockmgr,
   startSecureLockmgr,
@@ -31,8 +32,8 @@ vi.setConfig({ testTimeout: 120_000 });
 /** The first build downloads packages and compiles gRPC. */
 const firstBuildMs = 1_200_000;
 
-const lacksPython = isMissing('python3-venv');
-const lacksJava = isMissing('maven', 'openjdk-17-jdk-headless');
+const skipsPython = lacksPython();
+const skipsJava = lacksJava();
 
 describe('the examples', () => {
   let cluster: LockmgrCluster;
@@ -83,8 +84,8 @@ describe('the examples', () => {
 
   describe.for([
     { language: 'Go', build: goExample, key: 'example/from-go', skip: false },
-    { language: 'Python', build: pythonExample, key: 'example/from-python', skip: lacksPython },
-    { language: 'Java', build: javaExample, key: 'example/from-java', skip: lacksJava },
+    { language: 'Python', build: pythonExample, key: 'example/from-python', skip: skipsPython },
+    { language: 'Java', build: javaExample, key: 'example/from-java', skip: skipsJava },
   ])('$language', { timeout: firstBuildMs }, ({ build, key, skip }) => {
     const success = /^token [1-9]\d*\nvalid true\nreleased\n$/;
 
@@ -141,7 +142,7 @@ describe('the examples', () => {
     });
   });
 
-  describe.skipIf(lacksJava)('docs/locks/java.md', { timeout: firstBuildMs }, () => {
+  describe.skipIf(skipsJava)('docs/locks/java.md', { timeout: firstBuildMs }, () => {
     it('has a project whose two runs take turns, with rising tokens', async () => {
       const folder = temporaryFolder();
       onTestFinished(folder.remove);
@@ -152,7 +153,7 @@ describe('the examples', () => {
     });
   });
 
-  describe.skipIf(lacksJava)('Java, during long work', { timeout: firstBuildMs }, () => {
+  describe.skipIf(skipsJava)('Java, during long work', { timeout: firstBuildMs }, () => {
     const key = 'example/from-java';
 
     it('renews its session, and stops once it can no longer renew', async () => {

@@ -20,8 +20,10 @@ export {
   findRedis,
   isMissing,
   isSkipped,
+  lacksJava,
   lacksMicromamba,
   lacksProc,
+  lacksPython,
 } from './installed-programs.ts';
 export { listLoopbackHosts, withIpv6Failure } from './ip-families.ts';
 export { movingName } from './moving-name.ts';

@@ -28,17 +28,6 @@ export function findRedis(): string | null {
   return findProgram('redis-server');
 }
 
-/** Python 3.11 or later. On Debian, it can't create environments without a further package. */
-function findPython(): string | null {
-  const check = 'import ensurepip, sys; assert sys.version_info >= (3, 11)';
-  return spawnSync('python3', ['-c', check]).status === 0 ? 'python3' : null;
-}
-
-/** A JDK for Java 17 or later. Debian's Maven only brings a runtime, which has no compiler. */
-function findJavaCompiler(): string | null {
-  return spawnSync('javac', ['--release', '17', '--version']).status === 0 ? 'javac' : null;
-}
-
 /** Debian puts servers into /usr/sbin, which is only on root's PATH. */
 function findProgram(name: string): string | null {
   return findOnPath(name, { PATH: `${process.env['PATH'] ?? ''}${delimiter}/usr/sbin` });
@@ -47,12 +36,9 @@ function findProgram(name: string): string | null {
 /** By the name of Debian's package. `.ci/run` installs them. */
 const finders = {
   'chromium-headless-shell': findChromium,
-  maven: () => findProgram('mvn'),
-  'openjdk-17-jdk-headless': findJavaCompiler,
   'postgresql-15': findDebianPostgres,
   pgbouncer: findPgBouncer,
   prometheus: () => findOnPath('promtool', process.env),
-  'python3-venv': findPython,
   'redis-server': findRedis,
   'util-linux': () => findProgram('prlimit'),
 };
@@ -74,6 +60,20 @@ export function isMissing(...packages: readonly (keyof typeof finders)[]): boole
 export function lacksMicromamba(): boolean {
   if (findOnPath('micromamba', process.env) !== null) return false;
   return skipOutsideCi('Some tests need micromamba on the PATH.');
+}
+
+/** Like `isMissing`. Debian 12's JDK and Maven are too old. */
+export function lacksJava(): boolean {
+  const hasJdk = spawnSync('javac', ['--release', '25', '--version']).status === 0;
+  if (hasJdk && findProgram('mvn') !== null) return false;
+  return skipOutsideCi('Some tests need JDK 25 and Maven 3.10 on the PATH.');
+}
+
+/** Like `isMissing`. Debian 12's Python is too old. */
+export function lacksPython(): boolean {
+  const check = 'import ensurepip, sys; assert sys.version_info >= (3, 15)';
+  if (spawnSync('python3', ['-c', check]).status === 0) return false;
+  return skipOutsideCi('Some tests need Python 3.15 on the PATH, as python3.');
 }
 
 function skipOutsideCi(reason: string): boolean {

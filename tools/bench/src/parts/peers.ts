@@ -26,7 +26,7 @@ const lockApiFiles = ['lock.proto', 'cluster.proto'].map((name) => `${lockApiFol
 /** The same versions as in the Go example of lock-client. */
 const goPlugins = [
   'google.golang.org/protobuf/cmd/protoc-gen-go@v1.36.12',
-  'google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.6.0',
+  'google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.6.2',
 ];
 
 /** @returns the path of the program */

@@ -41,7 +41,7 @@ public final class Main {
         System.out.println("valid " + locks.validate(key, lock.token()));
       }
       System.out.println("released");
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       System.err.println("cancelled");
     }
   }
@@ -51,7 +51,7 @@ public final class Main {
     worker.interrupt();
     try {
       worker.join(SHUTDOWN_TIMEOUT_MS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -120,7 +120,7 @@ final class Session {
     boolean interrupted = Thread.interrupted();
     try {
       connection.call(stub -> stub.closeSession(request), () -> !deadline.isExpired());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       interrupted = true;
     } catch (StatusRuntimeException e) {
       LOG.log(Level.WARNING, "The session could not be closed. It expires after its TTL.", e);
