@@ -5,7 +5,7 @@
 # For lockmgr-node, also use --build-arg NODE_OPTIONS=--max-semi-space-size=16, so that calls in flight don't outlive the
 # young generation. The chart and docker-compose.yml already set it.
 # deploy/src/images.slow.test.ts runs the last steps without Docker.
-ARG NODE_VERSION=24.23.0
+ARG NODE_VERSION=26.15.1
 ARG NODE_IMAGE=node:${NODE_VERSION}-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build

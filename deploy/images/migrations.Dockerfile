@@ -2,7 +2,7 @@
 # Run this in the root folder of the repository:
 #   docker build -f deploy/images/migrations.Dockerfile -t windlass/migrations:0.1.0 .
 # deploy/src/images.slow.test.ts runs the last steps without Docker.
-ARG NODE_VERSION=24.23.0
+ARG NODE_VERSION=26.15.1
 ARG NODE_IMAGE=node:${NODE_VERSION}-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build

@@ -2,7 +2,7 @@
 #   docker build -f deploy/images/stand-in.Dockerfile --build-arg PACKAGE=dynalite --build-arg VERSION=4.0.0 \
 #     --build-arg PROGRAM=cli.js -t windlass/dynalite:4.0.0 .
 # Use the same versions as the tests, see libs/shared/testkit/package.json.
-ARG NODE_VERSION=24.23.0
+ARG NODE_VERSION=26.15.1
 ARG NODE_IMAGE=node:${NODE_VERSION}-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build

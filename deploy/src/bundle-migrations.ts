@@ -35,7 +35,7 @@ export async function bundleMigrations(folder: string): Promise<void> {
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node24',
+    target: 'node26',
     sourcemap: true,
     metafile: true,
     logLevel: 'silent',

@@ -12,16 +12,17 @@ if [ -x "$pinned" ]; then
 elif command -v node >/dev/null 2>&1; then
   node=node
 else
-  echo "Node.js is missing. Install version 20 or later, with npm. Run \`make verify\` to check all requirements." >&2
+  echo "Node.js is missing. Install version 26 or later, with npm. Run \`make verify\` to check all requirements." >&2
   exit 1
 fi
+# Node.js 20 is enough to install the pinned version.
 # This syntax works in any version of Node.js. An old version can't parse the next script.
 if ! "$node" -e 'process.exit(parseInt(process.versions.node, 10) >= 20 ? 0 : 1)'; then
   if ! version=$("$node" --version); then
     echo "$node can't run. If node_modules was copied from another system, delete it and run the command again." >&2
     exit 1
   fi
-  echo "Node.js $version is too old. Install version 20 or later. Run \`make verify\` to check all requirements." >&2
+  echo "Node.js $version is too old. Install version 26 or later. Run \`make verify\` to check all requirements." >&2
   exit 1
 fi
 

@@ -78,7 +78,7 @@ describe('make run names a missing requirement, and exits with 1', { timeout }, 
   it('without Node.js', async () => {
     const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(output).toMatch(/^Node\.js is missing\. Install version 20 or later/);
+    expect(output).toMatch(/^Node\.js is missing\. Install version 26 or later/);
   });
 
   it('with a Node.js that is too old', async () => {
@@ -93,7 +93,7 @@ describe('make run names a missing requirement, and exits with 1', { timeout }, 
     );
     const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(output).toMatch(/^Node\.js v12\.22\.9 is too old\. Install version 20 or later/);
+    expect(output).toMatch(/^Node\.js v12\.22\.9 is too old\. Install version 26 or later/);
   });
 
   it('with node_modules from another system', async () => {
@@ -145,7 +145,7 @@ describe('the first make run', { timeout }, () => {
     expect(read('download')).toContain('--download-only');
     expect(read('compile')).not.toContain('./kubernetes');
     // This npm installs nothing, as on a platform without the optional package.
-    expect(output).toContain("npm didn't install Node.js 24 for");
+    expect(output).toContain("npm didn't install Node.js 26 for");
   });
 
   it('needs no Go for locks', async () => {

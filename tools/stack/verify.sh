@@ -64,7 +64,8 @@ go_version=$(sed -n 's/^go \([0-9.]*\)$/\1/p' tools/infra/go.mod)
 
 echo "For the local stack (make run):"
 check make needed 3.81 "install GNU make, with your system's package manager" make --version
-check node "$stack" 20 "install Node.js 20 or later; the project then installs its own version 24" node --version
+# Node.js 20 and later can install the version that package.json pins.
+check node "$stack" 20 "install Node.js 26 or later" node --version
 check npm "$stack" 9 "it comes with Node.js" npm --version
 # Go 1.21 and later download the version that go.mod requires.
 if [ "${ONLY-}" = locks ]; then go=optional; else go=$stack; fi

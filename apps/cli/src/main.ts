@@ -8,7 +8,7 @@ import { OWN_FAILURE, passesExitCode } from './pass-through.ts';
 
 // Without a listener, Node.js opens its debugger, which every user of the machine can reach.
 process.on('SIGUSR1', () => undefined);
-// Since Node.js 22.8. Its default folder is in /tmp, where other users could plant code.
+// Its default folder is in /tmp, where other users could plant code.
 try {
   module.enableCompileCache(`${homedir()}/.cache/windlass/cli`);
 } catch {

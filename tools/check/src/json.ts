@@ -1,11 +1,6 @@
 /** The possible results of JSON.parse. */
 export type Json =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly Json[]
-  | { readonly [name: string]: Json };
+  null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
 export function parseJson(text: string): Json {
   return JSON.parse(text);

@@ -19,8 +19,7 @@ export type Failure = {
 };
 
 export type SeedOutcome =
-  | { readonly ok: true; readonly stats: Stats }
-  | { readonly ok: false; readonly failure: Failure };
+  { readonly ok: true; readonly stats: Stats } | { readonly ok: false; readonly failure: Failure };
 
 export async function runSeed(
   scenario: Scenario,

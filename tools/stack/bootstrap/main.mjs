@@ -176,7 +176,7 @@ async function install(why) {
   }
   if (!existsSync(PINNED_NODE)) {
     throw new Failure(
-      `npm didn't install Node.js 24 for ${process.platform}-${process.arch}. It is an optional ` +
+      `npm didn't install Node.js 26 for ${process.platform}-${process.arch}. It is an optional ` +
         'dependency for Linux and macOS on x64 and arm64. Check that npm can download it, and ' +
         'run the command again.',
     );

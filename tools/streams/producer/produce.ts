@@ -105,7 +105,7 @@ async function runLane(
     (_, index) => index % lanesCount === lane,
   );
   const batchMax = entriesPerBatch(options, keys.length) * aggregateCount;
-  for (let turn = 0; run.left > 0 && !signal.aborted; ) {
+  for (let turn = 0; run.left > 0 && !signal.aborted;) {
     const requested = Math.min(batchMax, run.left);
     const granted = run.gate.take(requested, systemTiming.clock.monotonicMs(), aggregateCount);
     if (granted === 0) {
@@ -140,7 +140,7 @@ function makeBatch(run: Run, keys: readonly string[], turn: number, granted: num
   const madeMs = systemTiming.clock.nowMs();
   const counts = new Map<string, number>();
   const entries: PutRecordsRequestEntry[] = [];
-  for (let left = granted; left > 0; ) {
+  for (let left = granted; left > 0;) {
     const key = keys[(turn + entries.length) % keys.length];
     assert(key !== undefined && !counts.has(key), 'a batch holds each key once');
     const size = Math.min(aggregateCount, left);

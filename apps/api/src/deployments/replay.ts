@@ -19,8 +19,7 @@ import type { ReplayCounts } from './schemas/dead-letter.ts';
 import { checkUnappliedSpec } from './unapplied-spec.ts';
 
 export type ReplayResult =
-  | ReplayOutcome
-  | { readonly kind: 'rejected'; readonly error: WindlassError };
+  ReplayOutcome | { readonly kind: 'rejected'; readonly error: WindlassError };
 
 export const lettersDefault = 100;
 

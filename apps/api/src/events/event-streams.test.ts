@@ -104,7 +104,8 @@ describe('event streams', () => {
       memory.add(identifier);
       (await feed.join(() => undefined, null)).leave();
     }
-    expect(String(stream.read()).match(/before|during|after/g)).toEqual(['during']);
+    streams.stop();
+    expect((await text(stream)).match(/before|during|after/g)).toEqual(['during']);
   });
 
   it('report a gap if the feed has lost events while they were live', async () => {

@@ -96,7 +96,7 @@ async function call(user: string, path: string, body?: object, at = api) {
 
 async function listKeys(user: string, query = '', at = api): Promise<string[]> {
   const keys: string[] = [];
-  for (let cursor = ''; ; ) {
+  for (let cursor = ''; ;) {
     const page = await call(user, `/locks?${query}${cursor}`, undefined, at);
     keys.push(...page.items.map(({ key }: { key: string }) => key));
     if (page.nextCursor === null) return keys;

@@ -65,7 +65,7 @@ export async function waitWithProgress<Result>(
   );
   const done = new AbortController();
   const report = async () => {
-    for (let last = ''; ; ) {
+    for (let last = ''; ;) {
       await pause(PROGRESS_INTERVAL_MS, done.signal);
       if (done.signal.aborted) return;
       // `waitForResult` reports the errors that matter.

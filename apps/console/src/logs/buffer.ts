@@ -79,7 +79,7 @@ export class LogBuffer {
     const pieces: { text: string; className: string; match: number | null }[] = [];
     let [style, match] = [0, 0];
     const getMatch = () => matches[match] ?? Number.POSITIVE_INFINITY;
-    for (let at = align(row * this.columns); at < end; ) {
+    for (let at = align(row * this.columns); at < end;) {
       while ((styles[style]?.start ?? end) <= at) style += 1;
       while (getMatch() + this.#search.length <= at) match += 1;
       const isMatch = getMatch() <= at;

@@ -31,13 +31,7 @@ const gapNote = 'Lines may be missing here: the container has restarted, or its 
 type Pods = readonly Schemas['Pod'][];
 type EventOf<Kind> = Extract<LogEvent, { kind: Kind }>;
 export type LogState =
-  | 'connecting'
-  | 'waiting'
-  | 'live'
-  | 'reconnecting'
-  | 'paused'
-  | 'ended'
-  | 'failed';
+  'connecting' | 'waiting' | 'live' | 'reconnecting' | 'paused' | 'ended' | 'failed';
 
 export class LogFollower {
   readonly buffer = new LogBuffer();

@@ -24,7 +24,7 @@ export function CliSteps() {
   const credentials = signIn?.kind === 'name' ? ['--user', me.userId] : ['--token-stdin'];
   return (
     <Stack gap="sm" ta="start" w="100%" maw="48rem">
-      Install the command line, which needs Node.js 22 or later, and log in:
+      Install the command line, which needs Node.js 26 or later, and log in:
       <Command program="npm" args={install} />
       <Command args={['login', apiUrl, ...(signIn?.provider ? [] : credentials)]} />
       Save this file as app.yaml, and apply it:

@@ -21,7 +21,7 @@ export function createRefresher(read: () => Promise<boolean>, signal: AbortSigna
   let reading: Promise<void> = Promise.resolve();
 
   async function readWhileStale(): Promise<void> {
-    for (let failures = 0; isStale && !signal.aborted; ) {
+    for (let failures = 0; isStale && !signal.aborted;) {
       isStale = false;
       if (await read()) {
         failures = 0;

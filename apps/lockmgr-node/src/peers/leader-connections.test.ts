@@ -1,4 +1,4 @@
-import { createServer as createHttpServer } from 'node:http2';
+import { createServer as createHttpServer, type ServerHttp2Stream } from 'node:http2';
 import { createServer } from 'node:net';
 import { Client, credentials, status } from '@grpc/grpc-js';
 import { required } from '@windlass/base';
@@ -19,7 +19,9 @@ it('quickly reports a node that accepts connections but never responds', async (
 it('fails calls that wait on a dead address, and reconnects for the next call', async () => {
   // A server without any gRPC methods.
   const node = createHttpServer();
-  node.on('stream', (stream) => stream.respond({ ':status': 404 }, { endStream: true }));
+  node.on('stream', (stream: ServerHttp2Stream) =>
+    stream.respond({ ':status': 404 }, { endStream: true }),
+  );
   let isLost = true;
   const port = createServer((socket) => {
     if (!isLost) node.emit('connection', socket);

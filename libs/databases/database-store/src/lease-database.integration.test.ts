@@ -71,7 +71,7 @@ describe('a lease', () => {
       await requestOperation('ordered', type);
     }
     const seen: string[] = [];
-    for (let more: boolean | null = true; more === true; ) {
+    for (let more: boolean | null = true; more === true;) {
       const held = await lease(database);
       seen.push(held.operation?.type ?? '');
       more = (await databases.recordAndRelease(held, result(settled)))?.isDue ?? null;

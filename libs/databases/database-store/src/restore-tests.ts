@@ -78,8 +78,7 @@ export async function takeTestTurn(
 
 /** deleting: the test has ended, but its copy still exists. */
 export type OpenTest =
-  | AcceptedOperation
-  | { readonly kind: 'deleting'; readonly database: DatabaseRecord };
+  AcceptedOperation | { readonly kind: 'deleting'; readonly database: DatabaseRecord };
 
 /** Null if the database has no copy. */
 export async function findOpenTest(

@@ -3,10 +3,7 @@ import { LockCode } from '@windlass/lock-wire';
 
 /** The names in LockCode, and the codes that only exist in the client. */
 export type LockErrorCode =
-  | Exclude<keyof typeof LockCode, 'Ok' | 'Queued'>
-  | 'Closed'
-  | 'ModeConflict'
-  | 'Untrusted';
+  Exclude<keyof typeof LockCode, 'Ok' | 'Queued'> | 'Closed' | 'ModeConflict' | 'Untrusted';
 
 const names = new Map<number, LockErrorCode>();
 for (const [name, code] of Object.entries(LockCode)) {

@@ -88,7 +88,7 @@ describe('a client with mutual TLS', () => {
       import { readFileSync } from 'node:fs';
       import { createLockClient } from '@windlass/lock-client';
       process.chdir('${folder.path}');
-      // An IP address as the server's name is deprecated in Node.js 24, and rejected in 26.
+      // Node.js rejects an IP address as the server's name.
       process.throwDeprecation = true;
       ${example.replace(/addresses: \[.*\]/, `addresses: ['${cluster.addresses.join("', '")}']`)}
       await locks.withLock('documented', async ({ key }) => console.log(key));`;

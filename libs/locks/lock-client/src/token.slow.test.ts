@@ -113,7 +113,7 @@ it.each([
   if (text === null) rmSync(tokenFile);
   else writeFileSync(tokenFile, text);
   expect(() => connect({ tokenFile })).toThrow(tokenFile);
-  for (const endMs = Date.now() + 2 * fileCacheMs; Date.now() < endMs; ) await client.get('shop/a');
+  for (const endMs = Date.now() + 2 * fileCacheMs; Date.now() < endMs;) await client.get('shop/a');
   await client.get('shop/a');
 });
 

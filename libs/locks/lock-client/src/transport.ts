@@ -94,8 +94,8 @@ const channelOptions = {
 
 /**
  * grpc-js always sends a server name (SNI), by default the host. RFC 6066 forbids an IP address
- * there: Node.js 22 and 24 print a warning, and 26 doesn't connect. So we send a name that no
- * server has, and check the certificate against the IP address.
+ * there, and Node.js then doesn't connect. So we send a name that no server has, and check the
+ * certificate against the IP address.
  */
 const serverNameForIps = 'ip-address.invalid';
 

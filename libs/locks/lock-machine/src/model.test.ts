@@ -102,7 +102,7 @@ function stepCopy(
 function restoredFrom(pieces: readonly Uint8Array[], random: Random): LockMachine {
   const bytes = pieces.flatMap((piece) => [...piece]);
   const restore = LockMachine.restore();
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const end = start + random.integer(1, 50);
     restore.push(Uint8Array.from(bytes.slice(start, end)));
     start = end;

@@ -32,8 +32,7 @@ export type SessionRead = { readonly sessionId: number } & (
 
 /** Needs no log entry, but a quorum must confirm the leadership after the request has arrived. */
 export type PendingRead =
-  | SessionRead
-  | { readonly kind: 'query'; readonly call: CallId; readonly request: Query };
+  SessionRead | { readonly kind: 'query'; readonly call: CallId; readonly request: Query };
 
 export type OperationCommand = Extract<Command, { readonly kind: 'operation' }>;
 export type ControlCommand = Exclude<Command, OperationCommand>;

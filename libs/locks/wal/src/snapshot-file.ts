@@ -125,7 +125,7 @@ class FrameWriter {
   }
 
   async add(piece: Uint8Array): Promise<void> {
-    for (let from = 0; from < piece.length; ) {
+    for (let from = 0; from < piece.length;) {
       const count = Math.min(piece.length - from, snapshotFrameBytesMax - this.#filled);
       this.#frame.set(piece.subarray(from, from + count), frameHeaderBytes + this.#filled);
       this.#filled += count;

@@ -14,7 +14,7 @@ export function parseEnvFile(
   const text = source.replaceAll('\r\n', '\n');
   const pattern = new RegExp(`[ \\t]*(?:#.*|${assignment})?[ \\t]*(?:\\n|$)`, 'y');
   const entries = [];
-  for (let line = 1; pattern.lastIndex < text.length; ) {
+  for (let line = 1; pattern.lastIndex < text.length;) {
     const match = pattern.exec(text);
     if (match === null) {
       const message =

@@ -206,7 +206,7 @@ async function listUntilDone(run: Run, reason: ListReason): Promise<void> {
   const { signal, client, resource } = run.options;
   const { log, metrics } = client.internals;
   metrics.list(resource.plural, reason);
-  for (let failures = 0; !signal.aborted; ) {
+  for (let failures = 0; !signal.aborted;) {
     try {
       await listOnce(run);
       run.synced();

@@ -2,8 +2,7 @@
 import { fail, ok, type Result, raceDeadline } from '@windlass/base';
 
 export type WaitFailure =
-  | { readonly kind: 'deadline' }
-  | { readonly kind: 'rejected'; readonly error: unknown };
+  { readonly kind: 'deadline' } | { readonly kind: 'rejected'; readonly error: unknown };
 
 /**
  * Returns the promise's value if it arrives before the deadline. After that, the promise is

@@ -29,8 +29,7 @@ const backgroundPauseMs = 30;
 export const limitItems = (count: number): Sql => sql`LIMIT (SELECT ${count}::int)`;
 
 type Settled<Out> =
-  | { readonly ok: true; readonly value: Out }
-  | { readonly ok: false; readonly error: unknown };
+  { readonly ok: true; readonly value: Out } | { readonly ok: false; readonly error: unknown };
 
 export type BatchOptions<In, Out> = {
   /** Name for metrics and errors, such as `accept`. */

@@ -7,12 +7,7 @@ export type LogFields = Readonly<Record<string, unknown>>;
 
 /** A plain value, as in JSON. */
 export type Plain =
-  | string
-  | number
-  | boolean
-  | null
-  | readonly Plain[]
-  | { readonly [key: string]: Plain };
+  string | number | boolean | null | readonly Plain[] | { readonly [key: string]: Plain };
 
 /** Deeper values are left out, because log entries should stay readable. */
 const depthMax = 6;

@@ -7,7 +7,7 @@ import { propagation, trace } from '@opentelemetry/api';
 import { W3CTraceContextPropagator } from '@opentelemetry/core';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import { resourceFromAttributes } from '@opentelemetry/resources';
-import { BasicTracerProvider, BatchSpanProcessor } from '@opentelemetry/sdk-trace-node';
+import { BatchSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
 import { EgressAgent, findEgressProxy } from '@windlass/proxy';
 
 /** Spans that wait for export. More are dropped, so that a slow collector can't fill the memory. */
@@ -30,10 +30,11 @@ export function registerOtlpTracer(app: string, endpoint: string): () => Promise
     timeoutMillis: exportTimeoutMs,
     ...(proxy && { httpAgentOptions: () => new EgressAgent({ keepAlive: true }) }),
   });
-  const provider = new BasicTracerProvider({
+  const provider = new TracerProvider({
     resource: resourceFromAttributes({ 'service.name': app }),
     spanProcessors: [
-      new BatchSpanProcessor(exporter, {
+      new BatchSpanProcessor({
+        exporter,
         maxQueueSize: queuedSpansMax,
         maxExportBatchSize: batchSpansMax,
         exportTimeoutMillis: exportTimeoutMs,

@@ -194,12 +194,16 @@ describe('with an endpoint', () => {
 });
 
 it('uses the provider and context manager that `--import` has registered', async () => {
-  const sdk = import.meta.resolve('@opentelemetry/sdk-trace-node');
+  const resolve = (name: string) => import.meta.resolve(`@opentelemetry/${name}`);
   const preload = `
-    import { NodeTracerProvider, SimpleSpanProcessor } from '${sdk}';
+    import { createRequire } from 'node:module';
+    import { AsyncLocalStorageContextManager } from '${resolve('context-async-hooks')}';
+    import { SimpleSpanProcessor, TracerProvider } from '${resolve('sdk-trace')}';
+    const { context, trace } = createRequire('${import.meta.url}')('@opentelemetry/api');
     const print = ([span]) => console.log(span.name, span.parentSpanContext !== undefined);
-    const spanProcessors = [new SimpleSpanProcessor({ export: print })];
-    new NodeTracerProvider({ spanProcessors }).register();`;
+    const spanProcessors = [new SimpleSpanProcessor({ exporter: { export: print } })];
+    context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
+    trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors }));`;
   const script = `
     import { trace } from '@opentelemetry/api';
     import { startTracing, withSpan } from './index.ts';

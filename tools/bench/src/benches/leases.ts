@@ -1,6 +1,6 @@
 /**
  * Stream consumers: how fast they read, what this costs, and how long shards pause when workers
- * join, crash or stop. The peers are the real Java KCL and a bare loop. Needs Java 17 and Maven.
+ * join, crash or stop. The peers are the real Java KCL and a bare loop. Needs Java 25 and Maven.
  */
 import { buildJava } from '@windlass/tool-streams';
 import { measureForward } from '../leases/forward.ts';

@@ -2,7 +2,6 @@
  * A worker that uses only the library. Its processor adds up the bytes of each batch, and prints a
  * line, like KCL's in tools/streams/kcl/java/v3. SIGTERM stops it gracefully.
  */
-import { once } from 'node:events';
 import {
   fixedReplicas,
   openKinesisConsumer,
@@ -34,6 +33,6 @@ const opened = await openKinesisConsumer({
 if (!opened.ok) throw new Error(`${opened.error.tableName}: ${opened.error.state}`);
 const { close, consumer } = opened.value;
 await consumer.start();
-await once(process, 'SIGTERM');
+await new Promise((resolve) => process.once('SIGTERM', resolve));
 await consumer.stop();
 close();

@@ -32,7 +32,7 @@ export async function bundleApp(
       splitting: true,
       platform: 'node',
       format: 'esm',
-      target: 'node24',
+      target: 'node26',
       sourcemap: true,
       legalComments: 'external',
       metafile: true,

@@ -27,7 +27,7 @@ export async function buildCli(folder: string, version: string): Promise<void> {
   const options = {
     bundle: true,
     platform: 'node',
-    target: 'node22',
+    target: 'node26',
     supported: { 'dynamic-import': false },
   } as const;
   // One CommonJS file loads faster than ES modules. It still initializes only what a command uses.
@@ -63,7 +63,7 @@ export async function buildCli(folder: string, version: string): Promise<void> {
     license: own.license,
     type: 'module',
     bin: { windlass: 'dist/main.js' },
-    engines: { node: '>=22' },
+    engines: { node: '>=26' },
   };
   writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest, null, 2));
   cpSync(join(source, '../../LICENSE'), join(folder, 'LICENSE'));

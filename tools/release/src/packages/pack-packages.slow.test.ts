@@ -115,7 +115,7 @@ it('has types that pass with skipLibCheck off, and error classes that users can 
   const files = programs.map((program, index) => save(`program-${index}.mts`, program));
   const compilerOptions = {
     module: 'nodenext',
-    lib: ['es2023'],
+    lib: ['es2025'],
     types: ['node'],
     strict: true,
     skipLibCheck: false,

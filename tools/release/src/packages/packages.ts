@@ -26,8 +26,8 @@ export const publishedPackages: readonly Published[] = [
   },
 ];
 
-/** The oldest version of Node.js that is still maintained. */
-export const nodeMajorMin = 22;
+/** The version of Node.js that the tests run on. */
+export const nodeMajorMin = 26;
 
 /** The name of an export's files in `dist`, without their ending. */
 export function toEntryName(subpath: string): string {

@@ -43,7 +43,7 @@ export async function mustSettle(deps: SettlementDeps): Promise<number> {
   mustHold(problem === null, `6, 7 settled within ${msMax} ms`, () => problem ?? '');
   const tookMs = fleet.time.nowMs - startedMs;
   const before = ownersText(fleet);
-  for (const endMs = fleet.time.nowMs + restMs; fleet.time.nowMs < endMs; ) await step();
+  for (const endMs = fleet.time.nowMs + restMs; fleet.time.nowMs < endMs;) await step();
   mustHold(ownersText(fleet) === before, '7 no moves at rest', () => {
     return `${before}\nthen ${ownersText(fleet)}`;
   });

@@ -31,7 +31,7 @@ export function emptyMachine(versionMax: number): LockMachine {
 
 export function readImage(image: ReturnType<LockMachine['snapshot']>): Image {
   const pieces: Uint8Array[] = [];
-  for (let piece = image.next(imagePieceBytes); piece !== null; ) {
+  for (let piece = image.next(imagePieceBytes); piece !== null;) {
     pieces.push(piece);
     piece = image.next(imagePieceBytes);
   }

@@ -156,7 +156,8 @@ async function runSteps(kube: KubeClient, name: string, steps: readonly Step[]) 
 function summarize(response: unknown, before: Identity): unknown {
   if (response instanceof Error) {
     const kind = classifyKubeError(response);
-    return { kind, about: kind === 'permanent' ? null : (response as KubeError).about };
+    const hasSubject = kind !== 'permanent' && response instanceof KubeError;
+    return { kind, about: hasSubject ? response.about : null };
   }
   if (read(response, ['metadata']) === undefined) return read(response, ['items', 'length']);
   const { metadata, ...fields } = response as KubeInput;

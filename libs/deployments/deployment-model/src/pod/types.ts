@@ -29,11 +29,7 @@ export type PodFields = Omit<ContainerFields, 'name' | 'restartPolicy' | 'securi
   };
 
 type Reshaped =
-  | 'containers'
-  | 'imagePullSecrets'
-  | 'initContainers'
-  | 'securityContext'
-  | 'volumes';
+  'containers' | 'imagePullSecrets' | 'initContainers' | 'securityContext' | 'volumes';
 
 export type ContainerFields = Omit<kube.Container, 'env' | 'image'> & {
   readonly image: string;

@@ -177,8 +177,7 @@ export type Rejection = {
 };
 
 export type Refusal =
-  | Rejection
-  | (Omit<Rejection, 'code'> & { readonly code: 'unsafe-change'; readonly risk: Risk });
+  Rejection | (Omit<Rejection, 'code'> & { readonly code: 'unsafe-change'; readonly risk: Risk });
 
 export type Preflight = {
   /** The change may only be made if there are none. */

@@ -27,8 +27,7 @@ export type Replay = {
 type NoReplay = { readonly kind: 'not-found' | 'superseded' | 'closed' };
 
 export type ReplayOutcome =
-  | { readonly kind: 'replayed'; readonly request: RequestRecord }
-  | NoReplay;
+  { readonly kind: 'replayed'; readonly request: RequestRecord } | NoReplay;
 
 /**
  * Locks the dead letter and then its request, and returns the change that a replay would make. The

@@ -70,5 +70,4 @@ export type FinishInput = {
 
 /** more: the identifier has another open revision. lost: another worker has the lease now. */
 export type FinishOutcome =
-  | { readonly kind: 'finished'; readonly more: boolean }
-  | { readonly kind: 'lost' };
+  { readonly kind: 'finished'; readonly more: boolean } | { readonly kind: 'lost' };

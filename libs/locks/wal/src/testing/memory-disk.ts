@@ -271,7 +271,7 @@ function torn(
 ): Buffer {
   let next = contents;
   const keeps = random.pick([0.1, 0.5, 0.9]);
-  for (let from = 0; from < write.bytes.length; ) {
+  for (let from = 0; from < write.bytes.length;) {
     const at = write.at + from;
     const to = Math.min(write.bytes.length, from + sectorBytes - (at % sectorBytes));
     if (random.chance(keeps)) {

@@ -34,7 +34,8 @@ it('keeps only the socket of the server in a list that responds', async () => {
   const connecting = openBus(`${frozen.url},${healthy.url}`);
   await eventually(() => listOpen().length === 1);
   const other = await openBus(healthy.url);
-  await Promise.all([(await connecting).ping(), other.ping()]);
+  const bus = await connecting;
+  await Promise.all([bus.ping(), other.ping()]);
   expect(listOpen().length).toBe(0);
   expect(other.logged('nats_connection_lost')).toEqual([]);
 });

@@ -42,7 +42,7 @@ export async function bundleProgram(
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node24',
+    target: 'node26',
     logLevel: 'silent',
     banner: { js: banner },
     plugins: [...plugins, ownFolders],

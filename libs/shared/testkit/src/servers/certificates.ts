@@ -56,8 +56,8 @@ export async function writeCertificates(dir: string, request: CertificateRequest
   }
   for (const name of request.keyPairs ?? []) {
     const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-    write(`${name}.key`, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString());
-    write(`${name}.pub`, publicKey.export({ type: 'spki', format: 'pem' }).toString());
+    write(`${name}.key`, privateKey.export({ type: 'pkcs8', format: 'pem' }));
+    write(`${name}.pub`, publicKey.export({ type: 'spki', format: 'pem' }));
   }
   rmSync(dir, { recursive: true, force: true });
   renameSync(newDir, dir);

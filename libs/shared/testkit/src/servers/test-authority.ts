@@ -70,7 +70,7 @@ export async function testAuthority(name: string, validity?: Validity): Promise<
           await x509.AuthorityKeyIdentifierExtension.create(own.publicKey),
           ...(names.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension(names)]),
         ]),
-        key: KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' }).toString(),
+        key: KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' }),
       };
     },
   };

@@ -20,6 +20,7 @@ it('fails a call whose response is too large', async () => {
 it('limits each message of an event stream, wherever the chunks end', async () => {
   const read = (chunks: Buffer[]) => {
     const response = { statusCode: 200, headers: {}, body: Readable.from(chunks) };
+    // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- HttpResponse only has data
     return finished(limitResponse({ response }, true).response.body.resume());
   };
   const message = Buffer.alloc(2 ** 20, 0xff);

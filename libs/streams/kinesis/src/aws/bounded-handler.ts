@@ -27,7 +27,7 @@ export function limitResponse(handled: Handled, isEventStream = false): Handled 
       length += chunk.length;
       return length <= bytesMax;
     }
-    for (let at = 0; at < chunk.length && length <= bytesMax; ) {
+    for (let at = 0; at < chunk.length && length <= bytesMax;) {
       const step = read < prefixBytes ? 1 : Math.min(length - read, chunk.length - at);
       if (read < prefixBytes) length = length * 256 + chunk.readUInt8(at);
       [at, read] = [at + step, read + step];

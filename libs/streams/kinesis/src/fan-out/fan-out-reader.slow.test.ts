@@ -336,7 +336,7 @@ describe('a slow reader', () => {
     const sentBytes = () => subscription?.responseBytes ?? 0;
     await eventually(() => expect(sentBytes()).toBeGreaterThan(0), longWait);
     // It sends as long as the client accepts data. After a second without a byte, it has stopped.
-    for (let before = -1; sentBytes() > before; ) {
+    for (let before = -1; sentBytes() > before;) {
       before = sentBytes();
       await new Promise((resolve) => setTimeout(resolve, 1_000));
     }

@@ -102,7 +102,7 @@ class PollingReader implements ShardReader {
 
   async #read(signal: AbortSignal, recordsMax: number): Promise<ShardRead> {
     let renewals = 0;
-    for (let attempts = 1; ; ) {
+    for (let attempts = 1; ;) {
       if (this.#end !== null) return endRead(this.#end);
       await this.#wait(signal);
       if (signal.aborted) return { kind: 'aborted' };

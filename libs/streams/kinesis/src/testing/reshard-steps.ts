@@ -10,7 +10,7 @@ export function reshardSteps(from: number, to: number): readonly number[] {
   assert(Number.isInteger(from) && from >= 1, 'a stream has shards');
   assert(Number.isInteger(to) && to >= 1, 'a stream keeps a shard');
   const steps: number[] = [];
-  for (let count = from; count !== to; ) {
+  for (let count = from; count !== to;) {
     count = to > count ? Math.min(to, count * 2) : Math.max(to, Math.ceil(count / 2));
     steps.push(count);
   }

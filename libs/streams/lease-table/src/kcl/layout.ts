@@ -30,8 +30,7 @@ export type KclLayout = {
 };
 
 export type DetectedLayout =
-  | { readonly kind: 'detected'; readonly layout: KclLayout }
-  | DynamodbFailure;
+  { readonly kind: 'detected'; readonly layout: KclLayout } | DynamodbFailure;
 
 /** @param application also the name of the lease table */
 export async function detectKclLayout(
@@ -59,8 +58,7 @@ export async function detectKclLayout(
 }
 
 type ReadMigration =
-  | { readonly kind: 'read'; readonly migration: TableMigration }
-  | DynamodbFailure;
+  { readonly kind: 'read'; readonly migration: TableMigration } | DynamodbFailure;
 
 async function readMigration(
   dynamodb: Dynamodb,

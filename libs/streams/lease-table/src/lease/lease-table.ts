@@ -41,9 +41,7 @@ import {
 import { type LeaseTableView, toLeaseTableView } from './table-view.ts';
 
 export type LeaseWritten =
-  | { readonly kind: 'done'; readonly lease: Lease }
-  | Conflict<Lease>
-  | DynamodbFailure;
+  { readonly kind: 'done'; readonly lease: Lease } | Conflict<Lease> | DynamodbFailure;
 
 type LeasesScanned = ({ readonly kind: 'read' } & LeaseTableView) | DynamodbFailure;
 

@@ -33,23 +33,18 @@ type RowConflict = {
 export type Conflict<Value> = Omit<RowConflict, 'row'> & { readonly current: Value | null };
 
 export type WrittenRow =
-  | { readonly kind: 'done'; readonly row: DynamodbRow }
-  | RowConflict
-  | DynamodbFailure;
+  { readonly kind: 'done'; readonly row: DynamodbRow } | RowConflict | DynamodbFailure;
 
 /** The result of a write, with the decoded row. */
 export type Written<Value> =
-  | { readonly kind: 'done'; readonly value: Value }
-  | Conflict<Value>
-  | DynamodbFailure;
+  { readonly kind: 'done'; readonly value: Value } | Conflict<Value> | DynamodbFailure;
 
 export type Deleted<Value> = { readonly kind: 'done' } | Conflict<Value> | DynamodbFailure;
 
 export type DeletedRow = { readonly kind: 'done' } | RowConflict | DynamodbFailure;
 
 export type ScannedRows =
-  | { readonly kind: 'read'; readonly rows: readonly DynamodbRow[] }
-  | DynamodbFailure;
+  { readonly kind: 'read'; readonly rows: readonly DynamodbRow[] } | DynamodbFailure;
 
 /** Consistent: includes all writes that were acknowledged before. */
 export async function readRow(

@@ -50,13 +50,7 @@ export type PlanPolicy = {
 };
 
 export type MoveReason =
-  | 'unowned'
-  | 'expired'
-  | 'unable'
-  | 'balance'
-  | 'scale-down'
-  | 'over-maximum'
-  | 'hot';
+  'unowned' | 'expired' | 'unable' | 'balance' | 'scale-down' | 'over-maximum' | 'hot';
 
 /**
  * With the reasons `unowned` and `expired`, `to` takes the lease. With all other reasons, `from` hands it

@@ -61,8 +61,7 @@ export type ShardEndPlan = {
 };
 
 export type ShardEndProblem =
-  | CoverageProblem
-  | { readonly kind: 'no-children'; readonly message: string };
+  CoverageProblem | { readonly kind: 'no-children'; readonly message: string };
 
 /**
  * What must be in the table before `lease` is set to SHARD_END. `lease.checkpoint` is the last one that was

@@ -52,7 +52,7 @@ function interpreter() {
   function drain(): string {
     let ended = 0;
     const isDue = ({ leaseKey }: ShardLease) => stream.isClosed(leaseKey);
-    for (let due = filterRunnable([...leases.values()]).find(isDue); due !== undefined; ) {
+    for (let due = filterRunnable([...leases.values()]).find(isDue); due !== undefined;) {
       end(due.leaseKey);
       ended += 1;
       due = filterRunnable([...leases.values()]).find(isDue);

@@ -65,7 +65,7 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
       return;
     }
     const untilMs = Date.now() + shownDeadlineMs;
-    for (let shown: Seen | null = null; !signal.aborted; ) {
+    for (let shown: Seen | null = null; !signal.aborted;) {
       shown = await readFromApi(clients, subject);
       // If the run ends while the API is down, it has shown nothing.
       if (signal.aborted || (shown !== null && matchesSubject(subject, shown))) return;
