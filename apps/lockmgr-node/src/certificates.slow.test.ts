@@ -1,9 +1,10 @@
 /** Mutual TLS in a real cluster: operators who call any node, and renewed certificates. */
+import { writeFileSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { credentials, status } from '@grpc/grpc-js';
-import { grpcClient } from '@windlass/grpc';
+import { status } from '@grpc/grpc-js';
+import { grpcClient, loadClientCredentials } from '@windlass/grpc';
 import { useLocks } from '@windlass/lock-client/testing';
 import { LockService } from '@windlass/proto/lock/v1';
 import { createMetrics } from '@windlass/telemetry';
@@ -50,9 +51,16 @@ async function renew(name: string, text: string): Promise<void> {
 }
 
 function connectWithCertificate(address: string, ca: string, own: IssuedCertificate) {
-  const [authorities, key, chain] = [ca, own.key, own.certificate].map((pem) => Buffer.from(pem));
+  const files = {
+    caFile: file('client-ca.crt'),
+    certificateFile: file('client.crt'),
+    privateKeyFile: file('client.key'),
+  };
+  writeFileSync(files.caFile, ca);
+  writeFileSync(files.certificateFile, own.certificate);
+  writeFileSync(files.privateKeyFile, own.key);
   const client = grpcClient(LockService, address, {
-    credentials: credentials.createSsl(authorities, key, chain),
+    credentials: loadClientCredentials(files),
     metrics: createMetrics('test'),
   });
   cleanUp(client.close);

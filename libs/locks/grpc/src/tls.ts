@@ -11,7 +11,7 @@ import {
   experimental,
   ServerCredentials,
 } from '@grpc/grpc-js';
-import { limitHandshake } from '@windlass/grpc-handshake';
+import { allowIpAddresses, limitHandshake } from '@windlass/grpc-handshake';
 import type { Log } from '@windlass/telemetry';
 
 export type ServerTlsFiles = {
@@ -65,9 +65,9 @@ export function watchClientCredentials(
   if (files === null) return { credentials: loadClientCredentials(null), stop: () => undefined };
   const first = loadTlsFiles(files);
   const renewed = new RenewedCertificates(first.options);
-  const credentials = experimental.createCertificateProviderChannelCredentials(
-    renewed,
-    files.certificateFile === undefined ? null : renewed,
+  const identity = files.certificateFile === undefined ? null : renewed;
+  const credentials = allowIpAddresses((verify) =>
+    experimental.createCertificateProviderChannelCredentials(renewed, identity, verify),
   );
   const stop = watchFiles(files, first, 'client', log, intervalMs, (options) =>
     renewed.replace(options),
@@ -104,12 +104,11 @@ function watchFiles(
 /** Reads the files only once, for short-lived clients. */
 export function loadClientCredentials(files: ClientTlsFiles | null): ChannelCredentials {
   if (files === null) return limitHandshake(channelCredentials.createInsecure());
+  const [ca, key, cert] = [files.caFile, files.privateKeyFile, files.certificateFile].map(
+    readIfAny,
+  );
   return limitHandshake(
-    channelCredentials.createSsl(
-      readIfAny(files.caFile),
-      readIfAny(files.privateKeyFile),
-      readIfAny(files.certificateFile),
-    ),
+    allowIpAddresses((verify) => channelCredentials.createSsl(ca, key, cert, verify)),
   );
 }
 

@@ -1,12 +1,6 @@
 /** The credentials of the client's connections. */
-import { isIP } from 'node:net';
-import { checkServerIdentity } from 'node:tls';
-import {
-  type ChannelCredentials,
-  credentials as grpcCredentials,
-  type VerifyOptions,
-} from '@grpc/grpc-js';
-import { limitHandshake } from '@windlass/grpc-handshake';
+import { type ChannelCredentials, credentials as grpcCredentials } from '@grpc/grpc-js';
+import { allowIpAddresses, limitHandshake } from '@windlass/grpc-handshake';
 import { checkPem, followFile } from './follow-file.ts';
 
 export type TlsOptions = {
@@ -30,25 +24,14 @@ export function followTls(tls: TlsOptions | undefined): () => TlsOptions | undef
   return () => ({ ...tls, ca: getCa() });
 }
 
-export function createCredentials(
-  tls: TlsOptions | undefined,
-  verify: VerifyOptions = {},
-): ChannelCredentials {
+export function createCredentials(tls: TlsOptions | undefined): ChannelCredentials {
   if (tls === undefined) return limitHandshake(grpcCredentials.createInsecure());
   const { ca, certificate, key } = tls;
-  return limitHandshake(grpcCredentials.createSsl(pem(ca), pem(key), pem(certificate), verify));
-}
-
-export function credentialsForIp(tls: TlsOptions | undefined, ip: string): ChannelCredentials {
-  return createCredentials(tls, {
-    checkServerIdentity: (_name, certificate) => checkServerIdentity(ip, certificate),
-  });
-}
-
-/** Null if the host is a name. */
-export function parseIp(address: string): string | null {
-  const [, host = ''] = /^(?:dns:\/\/\/)?\[?(.*?)\]?:\d+$/.exec(address) ?? [];
-  return isIP(host) === 0 ? null : host;
+  return limitHandshake(
+    allowIpAddresses((verify) =>
+      grpcCredentials.createSsl(pem(ca), pem(key), pem(certificate), verify),
+    ),
+  );
 }
 
 function pem(text: string | Buffer | undefined): Buffer | null {

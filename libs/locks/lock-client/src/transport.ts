@@ -27,7 +27,7 @@ import {
   watchConnectTimeoutMs,
 } from './session/limits.ts';
 import type { StreamEnd } from './session/stream-end.ts';
-import { createCredentials, credentialsForIp, followTls, parseIp, type TlsOptions } from './tls.ts';
+import { createCredentials, followTls, type TlsOptions } from './tls.ts';
 import { followToken, type TokenOptions } from './token.ts';
 
 export type TransportOptions = TokenOptions & {
@@ -92,13 +92,6 @@ const channelOptions = {
   'grpc.service_config_disable_resolution': 1,
 } as const;
 
-/**
- * grpc-js always sends a server name (SNI), by default the host. RFC 6066 forbids an IP address
- * there, and Node.js then doesn't connect. So we send a name that no server has, and check the
- * certificate against the IP address.
- */
-const serverNameForIps = 'ip-address.invalid';
-
 /** What grpc-js sets itself for a proxy in the environment. */
 function getTunnelOptions({ username, password }: URL, address: string) {
   const login = decode(`${username}:${password}`);
@@ -145,12 +138,10 @@ export function createTransport(options: TransportOptions): Transport {
   }
 
   function connect(address: string, isOwn: boolean): Client {
-    const ip = tls === undefined ? null : parseIp(address);
     const target = proxy === null ? address : `dns:${proxy.hostname}:${proxy.port || 80}`;
-    const client = new Client(target, ip === null ? credentials : credentialsForIp(tls, ip), {
+    const client = new Client(target, credentials, {
       ...channelOptions,
       ...(proxy === null ? {} : getTunnelOptions(proxy, address)),
-      ...(ip === null ? {} : { 'grpc.ssl_target_name_override': serverNameForIps }),
       'grpc.use_local_subchannel_pool': isOwn ? 1 : 0,
     });
     clients.set(address, client);

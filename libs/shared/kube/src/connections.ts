@@ -4,8 +4,8 @@
  */
 import { createHash } from 'node:crypto';
 import type { RequestOptions } from 'node:https';
-import { Socket } from 'node:net';
-import { createSecureContext } from 'node:tls';
+import { isIP, Socket } from 'node:net';
+import { type ConnectionOptions, checkServerIdentity, createSecureContext } from 'node:tls';
 import { assert } from '@windlass/base';
 import { Agent, buildConnector, type Dispatcher, Pool, ProxyAgent } from 'undici';
 import {
@@ -83,7 +83,7 @@ export function createConnections(): Connections {
       if (fingerprint === route.fingerprint) return;
       // Created once, because parsing the certificates is the most expensive part of a handshake.
       const secureContext = createSecureContext({ ca, cert, key });
-      const connect = { ...tcp, secureContext, servername, rejectUnauthorized };
+      const connect = { ...tcp, secureContext, ...expectName(servername), rejectUnauthorized };
       route = { fingerprint, connect, proxyUrl };
       for (const pool of pools.values()) retire(pool);
     },
@@ -96,6 +96,13 @@ export function createConnections(): Connections {
     retire,
     close: sockets.close,
   };
+}
+
+/** A kubeconfig's `tls-server-name` can be an IP address, which Node.js refuses to send as SNI. */
+function expectName(name = ''): Pick<ConnectionOptions, 'servername' | 'checkServerIdentity'> {
+  if (name === '') return {};
+  if (isIP(name) === 0) return { servername: name };
+  return { checkServerIdentity: (_host, certificate) => checkServerIdentity(name, certificate) };
 }
 
 /**

@@ -55,9 +55,9 @@ it('checks the certificate of the API server against tls-server-name', async () 
     return client.version();
   };
   await getVersion('localhost');
-  expect((await catchKubeError(getVersion('other.example'))).code).toBe(
-    'ERR_TLS_CERT_ALTNAME_INVALID',
-  );
+  await getVersion('127.0.0.1');
+  for (const name of ['other.example', '192.0.2.1'])
+    expect((await catchKubeError(getVersion(name))).code).toBe('ERR_TLS_CERT_ALTNAME_INVALID');
 });
 
 /** The files that a kubelet would mount. Kubernetes writes the same to a Secret of this type. */

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { Client, credentials } from '@grpc/grpc-js';
 import { testAuthority } from '@windlass/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { limitHandshake } from './index.ts';
+import { limitHandshake } from './deadline.ts';
 
 const authority = await testAuthority('handshake');
 const { certificate: cert, key } = await authority.issue('server', ['localhost']);
