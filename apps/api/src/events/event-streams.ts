@@ -164,9 +164,7 @@ const sharedFrames = new WeakMap<ActivityRecord, Buffer>();
 
 /** All streams get the same bytes, so that hundreds of unread streams don't each hold a copy. */
 function getSharedFrame(record: ActivityRecord): Buffer {
-  const frame = sharedFrames.get(record) ?? Buffer.from(activityFrame(record));
-  sharedFrames.set(record, frame);
-  return frame;
+  return sharedFrames.getOrInsertComputed(record, () => Buffer.from(activityFrame(record)));
 }
 
 function stopping(): WindlassError {

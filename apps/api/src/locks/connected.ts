@@ -74,9 +74,9 @@ export function connectLocks(deps: LockConnectionDeps): LockDeps {
   const pages = new Map<string, ReturnType<typeof createSharedCalls<LockList>>>();
   const getPages = ({ isMember, prefixes: [prefix = ''] }: LocksQuery) => {
     const namespace = isMember ? prefix.slice(0, prefix.indexOf('/')) : '';
-    const calls = pages.get(namespace) ?? createSharedCalls<LockList>(systemClock.monotonicMs);
-    pages.set(namespace, calls);
-    return calls;
+    return pages.getOrInsertComputed(namespace, () =>
+      createSharedCalls<LockList>(systemClock.monotonicMs),
+    );
   };
   return {
     isConnected: true,

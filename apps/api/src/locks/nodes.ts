@@ -123,8 +123,7 @@ export class LockNodes {
 
   async #status(address: string, scope: ScopeName): Promise<NodeStatus> {
     if (this.#isClosed) throw new WindlassError('unavailable', 'The server is shutting down.');
-    const node = this.#nodes.get(address) ?? connect(address, this.#options);
-    this.#nodes.set(address, node);
+    const node = this.#nodes.getOrInsertComputed(address, () => connect(address, this.#options));
     const options = this.#toCallOptions(statusDeadlineMs, metadataByScope[scope]);
     const status = await node.cluster.calls.status({ withLeader: true }, options);
     node.respondedMs = systemClock.monotonicMs();

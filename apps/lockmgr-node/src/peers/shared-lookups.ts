@@ -12,12 +12,10 @@ type Lookup = (host: string, options: { readonly all: true }) => Promise<LookupA
 /** Callers get the result of the lookup that is in progress for their name. Nothing is cached. */
 export function shareLookups(lookup: Lookup): Lookup {
   const inProgress = new Map<string, Promise<LookupAddress[]>>();
-  return (host, options) => {
-    const result =
-      inProgress.get(host) ?? lookup(host, options).finally(() => inProgress.delete(host));
-    inProgress.set(host, result);
-    return result;
-  };
+  return (host, options) =>
+    inProgress.getOrInsertComputed(host, () =>
+      lookup(host, options).finally(() => inProgress.delete(host)),
+    );
 }
 
 /**

@@ -47,11 +47,8 @@ export function createIssuanceReader(
   extent: 'deployment' | 'namespace',
 ): IssuanceReader {
   const lists = new Map<Resource, Promise<Objects>>();
-  const listOnce = (resource: Resource<CertManagerObject>) => {
-    const list = lists.get(resource) ?? listIfPossible(kube, resource, scope);
-    lists.set(resource, list);
-    return list;
-  };
+  const listOnce = (resource: Resource<CertManagerObject>) =>
+    lists.getOrInsertComputed(resource, () => listIfPossible(kube, resource, scope));
   const find = async (resource: Resource<CertManagerObject>, name: string) => {
     const one = { ...scope, fieldSelector: `metadata.name=${name}` };
     const list = extent === 'namespace' ? listOnce(resource) : listIfPossible(kube, resource, one);

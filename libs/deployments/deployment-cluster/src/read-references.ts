@@ -31,9 +31,9 @@ export function createReferenceReader(
   const metadataLists = new Map<ObjectName['kind'], Promise<ObjectsByName<KubeObject>>>();
   return async (reference) => {
     const { kind, name } = reference;
-    const list =
-      metadataLists.get(kind) ?? kube.listMetadata(resources[kind], scope).then(indexByName);
-    metadataLists.set(kind, list);
+    const list = metadataLists.getOrInsertComputed(kind, () =>
+      kube.listMetadata(resources[kind], scope).then(indexByName),
+    );
     const listed = (await list).get(name);
     if (listed === undefined) return null;
 

@@ -278,8 +278,7 @@ function createSerializerCompiler(sharedSchemas: unknown, options?: Options): Se
   return (route: RouteDefinition) => {
     const text = JSON.stringify(route.schema);
     return (body) => {
-      const serialize = compiled.get(text) ?? compile(route);
-      compiled.set(text, serialize);
+      const serialize = compiled.getOrInsertComputed(text, () => compile(route));
       return serialize(body);
     };
   };

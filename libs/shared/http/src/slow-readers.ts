@@ -15,8 +15,7 @@ export function serializePipelinedRequests(server: FastifyInstance, limits: Http
   server.addHook('onRequest', ({ socket }, reply, done) => {
     const hasConnection = reply.raw.socket !== null;
     if (hasConnection) return done();
-    const waiting = waitingBySocket.get(socket) ?? { count: 0 };
-    waitingBySocket.set(socket, waiting);
+    const waiting = waitingBySocket.getOrInsert(socket, { count: 0 });
     waiting.count += 1;
     if (waiting.count > limits.pipelinedRequestsMax) socket.destroy();
     reply.raw.once('socket', () => {

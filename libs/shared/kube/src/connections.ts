@@ -88,11 +88,7 @@ export function createConnections(): Connections {
       for (const pool of pools.values()) retire(pool);
     },
     getRoute: () => route,
-    getPool: (name) => {
-      const pool = pools.get(name) ?? createPool(name);
-      pools.set(name, pool);
-      return pool;
-    },
+    getPool: (name) => pools.getOrInsertComputed(name, () => createPool(name)),
     retire,
     close: sockets.close,
   };

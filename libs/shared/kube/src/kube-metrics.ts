@@ -22,9 +22,7 @@ export type KubeMetrics = {
 const shared = new WeakMap<Metrics, KubeMetrics>();
 
 export function getKubeMetrics(metrics: Metrics): KubeMetrics {
-  const kubeMetrics = shared.get(metrics) ?? createKubeMetrics(metrics);
-  shared.set(metrics, kubeMetrics);
-  return kubeMetrics;
+  return shared.getOrInsertComputed(metrics, () => createKubeMetrics(metrics));
 }
 
 function createKubeMetrics(metrics: Metrics): KubeMetrics {

@@ -21,9 +21,7 @@ const building = new Map<string, Promise<string>>();
 
 /** Bundles the app at the first call, if it has changed. Resolves with the program's path. */
 export function imageProgram(app: string): Promise<string> {
-  const program = building.get(app) ?? bundle(app);
-  building.set(app, program);
-  return program;
+  return building.getOrInsertComputed(app, () => bundle(app));
 }
 
 async function bundle(app: string): Promise<string> {
