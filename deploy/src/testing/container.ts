@@ -41,7 +41,8 @@ export function startContainer(options: ContainerOptions): RunningContainer {
     value.startsWith('/') ? join(folder, value) : value,
   ]);
   if (volume !== undefined) mkdirSync(join(folder, volume), { recursive: true });
-  const guards = volume === undefined ? ['--permission', `--allow-fs-read=${folder}/*`] : [];
+  const readOnly = ['--permission', `--allow-fs-read=${folder}/*`, '--allow-net'];
+  const guards = volume === undefined ? readOnly : [];
   const child = spawn(process.execPath, [...guards, ...image.args, ...args], {
     cwd: folder,
     env: { LOG_FORMAT: 'json', ...image.env, ...Object.fromEntries(inFolder) },
