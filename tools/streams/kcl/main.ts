@@ -1,14 +1,14 @@
 /**
  * `node tools/streams/kcl/main.ts [scenario …]` runs real KCL workers next to ours, and replaces
- * one kind with the other while a producer writes. Needs Java 25 and Maven. Each scenario takes 5
- * to 15 minutes.
+ * one kind with the other while a producer writes. Needs Java 25, Maven and Python 3.15. Each
+ * scenario takes 5 to 15 minutes.
  */
 import { mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startKinesis, startNats, temporaryFolder } from '@windlass/testkit';
 import { buildJava } from './build.ts';
-import { startDynamodbLocal } from './processes.ts';
+import { startMoto } from './processes.ts';
 import { isScenarioName, type Scenario, type ScenarioName, scenarios } from './scenarios.ts';
 import { CheckError, print, TestRun } from './test-run.ts';
 
@@ -31,7 +31,7 @@ async function main(names: readonly string[]): Promise<number> {
   const logs = join(tmpdir(), 'windlass-kcl', String(process.pid));
   mkdirSync(logs, { recursive: true });
   print(`logs and KCL's records: ${logs}`);
-  for (const program of ['dynamodb', 'kcl3', 'kcl2'] as const) await buildJava(program);
+  for (const program of ['kcl3', 'kcl2'] as const) await buildJava(program);
   const failures: string[] = [];
   for (const name of chosen) {
     const failure = await runScenario(name, logs);
@@ -51,7 +51,7 @@ async function runScenario(name: ScenarioName, logs: string): Promise<string | n
   const [kinesis, nats, dynamodb] = await Promise.all([
     startKinesis(data('kinesis')),
     startNats(data('nats')),
-    startDynamodbLocal(logs),
+    startMoto(logs),
   ]);
   const endpoints = { kinesisUrl: kinesis.url, dynamodbUrl: dynamodb.url, natsUrl: nats.url };
   const testRun = await TestRun.begin(name, endpoints, logs);

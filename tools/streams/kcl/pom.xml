@@ -54,35 +54,5 @@
         </dependency>
       </dependencies>
     </profile>
-
-    <profile>
-      <id>dynamodb</id>
-      <dependencyManagement>
-        <dependencies>
-          <!-- Of the SDK that DynamoDBLocal depends on, some parts could not be resolved. -->
-          <dependency>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>bom</artifactId>
-            <version>2.41.21</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-        </dependencies>
-      </dependencyManagement>
-      <dependencies>
-        <dependency>
-          <groupId>software.amazon.dynamodb</groupId>
-          <artifactId>DynamoDBLocal</artifactId>
-          <version>3.3.1</version>
-          <exclusions>
-            <!-- Only its telemetry needs it, which LocalDynamodb.java doesn't start. -->
-            <exclusion>
-              <groupId>software.amazon.awssdk</groupId>
-              <artifactId>pinpoint</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
   </profiles>
 </project>

@@ -1,4 +1,4 @@
-/** The processes of a run: KCL workers, our workers, and DynamoDB Local. All stop with the run. */
+/** The processes of a run: KCL workers, our workers, and moto. All stop with the run. */
 import { join } from 'node:path';
 import {
   freePorts,
@@ -9,7 +9,7 @@ import {
   whenReady,
 } from '@windlass/testkit';
 import { type StreamServers, standInEnv, startLeaseConsumer } from '@windlass/testkit/streams';
-import { buildJava } from './build.ts';
+import { buildJava, installMoto } from './build.ts';
 
 /** Long, because a start once took two minutes on a busy machine. */
 const startDeadlineMs = 300_000;
@@ -51,16 +51,22 @@ const serialGc = '-XX:+UseSerialGC';
 
 function startJava(name: string, folder: string, args: readonly string[]): Promise<ServerProcess> {
   return startProcess({
-    name,
+    ...toProcessOptions(name, folder),
     command: 'java',
     args: [...args],
     env: plainEnv(),
+  });
+}
+
+function toProcessOptions(name: string, folder: string) {
+  return {
+    name,
     workDir: folder,
     logFile: join(folder, `${name}.log`),
     pidFile: join(folder, `${name}.pid`),
     stopSignal: 'SIGTERM',
     stopDeadlineMs,
-  });
+  } as const;
 }
 
 export type WorkerOptions = {
@@ -78,7 +84,7 @@ export async function startKcl(
   version: KclVersion,
   options: WorkerOptions,
 ): Promise<Worker> {
-  const { classPath } = await buildJava(version === '2' ? 'kcl2' : 'kcl3');
+  const classPath = await buildJava(version === '2' ? 'kcl2' : 'kcl3');
   const worker = await startJava(name, options.folder, [
     serialGc,
     '-Xmx256m',
@@ -97,7 +103,7 @@ export async function startBenchKcl(
   { isTuned, jvmOptions }: { readonly isTuned: boolean; readonly jvmOptions: readonly string[] },
   options: WorkerOptions,
 ): Promise<ServerProcess> {
-  const { classPath } = await buildJava('kcl3');
+  const classPath = await buildJava('kcl3');
   return startJava(name, options.folder, [
     ...jvmOptions,
     ...toKclArguments(classPath, 'BenchWorker', name, options),
@@ -152,21 +158,18 @@ export async function startWindlass(worker: string, options: WorkerOptions): Pro
   }
 }
 
-export type LocalDynamodb = { readonly url: string; readonly stop: () => Promise<unknown> };
+export type Moto = { readonly url: string; readonly stop: () => Promise<unknown> };
 
-/** The stand-in from AWS. dynalite doesn't return the item of a failed condition, as KCL needs. */
-export async function startDynamodbLocal(folder: string): Promise<LocalDynamodb> {
-  const { classPath, libraryPath } = await buildJava('dynamodb');
+/** A stand-in for DynamoDB. Unlike dynalite, it returns the item of a failed condition, as KCL needs. */
+export async function startMoto(folder: string): Promise<Moto> {
+  const env = { ...plainEnv(), PYTHONPATH: await installMoto() };
   const [port = 0] = await freePorts(1);
-  const server = await startJava('dynamodb', folder, [
-    serialGc,
-    '-Xmx512m',
-    `-Djava.library.path=${libraryPath}`,
-    '-cp',
-    classPath,
-    'LocalDynamodb',
-    String(port),
-  ]);
+  const server = await startProcess({
+    ...toProcessOptions('dynamodb', folder),
+    command: 'python3',
+    args: [join(import.meta.dirname, 'dynamodb/server.py'), String(port)],
+    env,
+  });
   const url = `http://127.0.0.1:${port}`;
   await whenReady({
     process: server,

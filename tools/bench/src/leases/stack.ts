@@ -1,7 +1,7 @@
-/** The servers that all sides share: DynamoDB Local, and a NATS that syncs each batch to disk. */
+/** The servers that all sides share: moto as DynamoDB, and a NATS that syncs each batch to disk. */
 import { join } from 'node:path';
 import { startNats, temporaryFolder } from '@windlass/testkit';
-import { startDynamodbLocal } from '@windlass/tool-streams';
+import { startMoto } from '@windlass/tool-streams';
 
 export type LeaseStack = AsyncDisposable & {
   /** Logs of all processes. */
@@ -14,7 +14,7 @@ export async function startLeaseStack(): Promise<LeaseStack> {
   const folder = temporaryFolder();
   const files = { dataDir: join(folder.path, 'nats'), logFile: join(folder.path, 'nats.log') };
   const [dynamodb, nats] = await Promise.all([
-    startDynamodbLocal(folder.path),
+    startMoto(folder.path),
     startNats({ ...files, port: 0, syncsAlways: true }),
   ]);
   return {
