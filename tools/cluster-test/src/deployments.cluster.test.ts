@@ -119,6 +119,11 @@ describe.concurrent('a deployment', () => {
     // `apply` may have finished before the first crash.
     await windlass.apply({ deployment: 'late', ...shell('echo up; sleep 8; echo fatal; exit 1') });
     await expectProblem('late', /exit code 1/);
+    // During the grace period, it is only degraded while its pod is down.
+    await poll(async () => {
+      const deployment = JSON.parse(await get('deployments/late'));
+      expect(deployment).toMatchObject({ health: 'Degraded', readyReplicas: 1 });
+    });
     const { healthSince } = JSON.parse(await get('deployments/late'));
     const [{ restarts }] = await getPods('late');
     const logs = new Set<string>();
