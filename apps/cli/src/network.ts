@@ -11,7 +11,14 @@ import type { Socket } from 'node:net';
 import { delimiter, join } from 'node:path';
 import tls from 'node:tls';
 import { isObject } from '@windlass/base';
-import { describeRejection, openRequest, openTunnel, toProxyLogin } from '@windlass/proxy';
+import {
+  deferConnect,
+  describeRejection,
+  openRequest,
+  openTunnel,
+  toProxyLogin,
+} from '@windlass/proxy';
+import type { SocksProxyAgent as SocksAgent } from 'socks-proxy-agent';
 import type { Io } from './io.ts';
 
 export type Fetch = (request: Request) => Promise<Response>;
@@ -77,8 +84,15 @@ async function openThrough(proxy: URL, url: URL, options: Options): Promise<Clie
 
 async function viaSocks(proxy: URL) {
   const { SocksProxyAgent } = await import('socks-proxy-agent');
+  class DeferringAgent extends SocksProxyAgent {
+    override connect(...[request, options]: Parameters<SocksAgent['connect']>) {
+      // The agent emits this when the tunnel is open, just before it starts TLS.
+      request.once('proxy', ({ socket }) => deferConnect(socket));
+      return super.connect(request, options);
+    }
+  }
   // As in kubectl, the proxy resolves the name.
-  return { agent: new SocksProxyAgent(proxy.href.replace(/^socks5:/, 'socks5h:')) };
+  return { agent: new DeferringAgent(proxy.href.replace(/^socks5:/, 'socks5h:')) };
 }
 
 /** Without a proxy, it has only the fields of `Trust`. */

@@ -115,9 +115,25 @@ export async function openTunnel(
   const headers = { host: path, ...toProxyLogin(proxy) };
   const sent = openRequest(proxy, { ...options, method: 'CONNECT', path, headers }).end();
   const [{ statusCode }, socket] = await once(sent, 'connect');
-  if (statusCode === 200) return { socket: socket.setNoDelay() };
-  socket.destroy();
-  throw describeRejection(statusCode);
+  if (statusCode !== 200) {
+    socket.destroy();
+    throw describeRejection(statusCode);
+  }
+  deferConnect(socket);
+  return { socket: socket.setNoDelay() };
+}
+
+/**
+ * Makes an open tunnel connect in the next turn of the event loop, as a direct socket would.
+ *
+ * Otherwise, TLS sends its hello at once, and the server's hello can arrive before the HTTP request
+ * has taken the socket. Node.js 26 rejects a socket with unread bytes as "socket hang up".
+ */
+export function deferConnect(socket: Socket): void {
+  Object.assign(socket, { connecting: true });
+  setImmediate(() => {
+    if (!socket.destroyed) Object.assign(socket, { connecting: false }).emit('connect');
+  });
 }
 
 export function toProxyLogin({ username, password }: URL): Record<string, string> {
