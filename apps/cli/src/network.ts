@@ -153,7 +153,5 @@ function readAuthorities(env: Io['env']): string[] {
     ...(env['SSL_CERT_FILE'] ? [env['SSL_CERT_FILE']] : []),
     ...files.filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile()),
   ].map((file) => readFileSync(file, 'utf8'));
-  // Node.js has this function since 22.15.
-  if (typeof tls.getCACertificates !== 'function') return [...tls.rootCertificates, ...own];
   return [...tls.getCACertificates('default'), ...tls.getCACertificates('system'), ...own];
 }
