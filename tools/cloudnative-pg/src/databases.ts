@@ -4,7 +4,7 @@
  */
 import { required } from '@windlass/base';
 import { type KubeClient, secrets } from '@windlass/kube';
-import type { Servers } from '@windlass/tool-kubedb-stand-in';
+import { type Servers, toServerName } from '@windlass/tool-kubedb-stand-in';
 import type { Cluster } from './cluster.ts';
 
 export type Databases = {
@@ -28,7 +28,7 @@ export function createDatabases(kube: KubeClient, servers: Servers): Databases {
     provide: async ({ metadata, spec, status }) => {
       const namespace = required(metadata.namespace, "the cluster's namespace");
       const name = required(metadata.name, "the cluster's name");
-      const key = toKey(namespace, name);
+      const key = toServerName(namespace, name);
       const secretVersion = status?.secretsResourceVersion?.applicationSecretVersion;
       if (provided.has(key) && provided.get(key)?.secretVersion === secretVersion) return;
       const secretName = spec?.bootstrap?.initdb?.secret?.name ?? `${name}-app`;
@@ -41,18 +41,14 @@ export function createDatabases(kube: KubeClient, servers: Servers): Databases {
       });
       provided.set(key, { port: server?.port ?? null, secretVersion });
     },
-    getPort: (namespace, name) => provided.get(toKey(namespace, name))?.port ?? null,
+    getPort: (namespace, name) => provided.get(toServerName(namespace, name))?.port ?? null,
     stop: async (namespace, name) => {
-      provided.delete(toKey(namespace, name));
-      await servers.stop(toKey(namespace, name));
+      provided.delete(toServerName(namespace, name));
+      await servers.stop(toServerName(namespace, name));
     },
     remove: async (namespace, name) => {
-      provided.delete(toKey(namespace, name));
-      await servers.wipe(toKey(namespace, name));
+      provided.delete(toServerName(namespace, name));
+      await servers.wipe(toServerName(namespace, name));
     },
   };
-}
-
-function toKey(namespace: string, name: string): string {
-  return `${namespace}-${name}`;
 }

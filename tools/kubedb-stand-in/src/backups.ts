@@ -141,7 +141,8 @@ async function backUp(options: StandInOptions, object: StashObject, key: Key): P
     await setStatus(options, sessions, key, { phase: 'Failed', conditions });
     return;
   }
-  const size = await servers.save(toServerName(key.namespace, database), key.name);
+  const backup = toServerName(key.namespace, key.name);
+  const size = await servers.save(toServerName(key.namespace, database), backup);
   const labels = {
     'kubestash.com/app-ref-name': database,
     'kubestash.com/app-ref-namespace': key.namespace,
@@ -196,7 +197,7 @@ async function restore(
     await setStatus(options, restores, key, { phase: 'Failed', conditions });
     return false;
   }
-  await servers.restore(toServerName(key.namespace, database), name);
+  await servers.restore(toServerName(key.namespace, database), toServerName(key.namespace, name));
   await setStatus(options, restores, key, { phase: 'Succeeded' });
   return true;
 }

@@ -33,9 +33,9 @@ export type Servers = {
   readonly close: () => Promise<void>;
 };
 
-/** The server of a resource. Names without a random suffix can exist in several namespaces. */
+/** Names a database's server or backup. It is unique, because a namespace can't contain a dot. */
 export function toServerName(namespace: string, name: string): string {
-  return /-[a-z0-9]{5}$/.test(name) ? name : `${name}.${namespace}`;
+  return `${name}.${namespace}`;
 }
 
 /** Maximum number of databases with a real server. Each needs about 50 MB. */
