@@ -46,7 +46,7 @@ it('rescues a primary past a restart, with the command that why names', concurre
   await waitUntilFull(database);
   await responder.succeed('db', 'restart', database, '--no-wait');
 
-  const diagnosis = await why(database);
+  const { stdout: diagnosis } = await responder.run('why', `database/${database}`);
   expect(diagnosis).toContain('forgotten');
   const command = required(/windlass (db grow .+?)(?: {2}#.*)?$/m.exec(diagnosis)?.[1], diagnosis);
   await expectRescue(database, responder.run(...command.split(/\s+/)));
@@ -76,6 +76,7 @@ it('rescues a replica with a file, while the primary keeps running', concurrentl
   await until(async () => expect(await kubectl(...exec, ...count)).toBe('4\n'));
 });
 
+/** On one line, because the command wraps its sentences. */
 async function why(database: string): Promise<string> {
   return (await responder.run('why', `database/${database}`)).stdout.replaceAll(/\s+/g, ' ');
 }
@@ -117,8 +118,7 @@ async function expectRescue(database: string, command: Promise<CommandOutcome>):
     for (const claim of await listObjects(database, 'pvc'))
       expect(claim).toMatchObject({ status: { capacity: { storage: '2Gi' } } });
   });
-  const [outcome] = await Promise.all([command, delivery]);
-  expect(outcome).toMatchObject(succeeded);
+  await Promise.all([expect(command).resolves.toMatchObject(succeeded), delivery]);
   expect(await listObjects(database, clusters)).toMatchObject([
     { spec: { storage: { size: '2Gi' } } },
   ]);
