@@ -98,7 +98,7 @@ describe('a quiet database', { concurrent: true }, () => {
     await archiveRow(posts, 1);
     quietSince = new Date();
     await expectFailure(
-      /max_connections = 100 .* 120.*--config/,
+      /max_connections = 100 .* 120.*in its config/,
       'db',
       'restore',
       posts,
