@@ -38,7 +38,7 @@ export async function benchAgainst(commit: string, argv: readonly string[]): Pro
 
 /** Compiles those that are missing. Each commit pins its own versions. */
 export async function buildServers(root: string): Promise<void> {
-  await runNode(root, ['tools/infra/src/main.ts', 'nats', 'kubernetes', 'helm']);
+  await runNode(root, ['tools/infra/src/main.ts', 'nats', 'kubernetes', 'kwok', 'helm']);
 }
 
 /** Shows and returns the output. */
