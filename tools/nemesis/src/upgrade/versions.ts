@@ -2,9 +2,11 @@
 import { execFile } from 'node:child_process';
 import { globSync, realpathSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { required } from '@windlass/base';
-import { plainEnv } from '@windlass/testkit';
+import { ExitCode } from '@windlass/errors';
+import { plainEnv, run } from '@windlass/testkit';
 import { getNodePath } from '../fleet/fleet.ts';
 import type { Version } from './check-versions.ts';
 
@@ -12,6 +14,11 @@ const execute = promisify(execFile);
 
 /** The package has moved between folders of `libs`. */
 const postgresPackage = 'libs/*/postgres';
+/** As `job.retriesMax` in the chart of the migrations. */
+const retriesMax = 6;
+/** The first delay of a Kubernetes Job. */
+const retryMs = 10_000;
+const deadlineMs = 600_000;
 
 /** The newest release before HEAD. Without one, HEAD itself. */
 export async function findDefaultBaseline(repository: string): Promise<string> {
@@ -29,14 +36,23 @@ export function readVersion(folder: string): Version {
   return { folder: realpathSync(folder), migrations };
 }
 
-/** Runs the migrations of the version. @throws Error with their log */
+/**
+ * Runs the migrations of the version. Like the chart's Job, it retries after a transient error,
+ * such as a deadlock with the running apps.
+ *
+ * @throws Error with their log
+ */
 export async function migrate(version: Version, databaseUrl: string): Promise<void> {
   const cwd = version.folder;
   const [file] = globSync(`${postgresPackage}/src/migrate/main.ts`, { cwd });
   const env = { ...plainEnv(), DATABASE_URL: databaseUrl };
   const program = required(file, `the migration command in ${cwd}`);
-  await execute(getNodePath(cwd), [program], { cwd, env }).catch((error: unknown) => {
-    const log = error instanceof Error && 'stdout' in error ? String(error.stdout) : '';
-    throw new Error(`the migrations have failed:\n${log}`, { cause: error });
-  });
+  for (let retries = 0; ; retries += 1) {
+    const { exitCode, stdout } = await run(getNodePath(cwd), [program], { cwd, env, deadlineMs });
+    if (exitCode === 0) return;
+    if (exitCode !== ExitCode.TryAgain || retries === retriesMax)
+      throw new Error(`the migrations have failed:\n${stdout}`);
+    console.log(`retrying the migrations, which have failed:\n${stdout}`);
+    await sleep(retryMs);
+  }
 }

@@ -135,6 +135,12 @@ INSERT INTO second VALUES (1 / 0);
     expect((await run({ directory: path })).applied).toEqual(['20260102000000_second']);
   });
 
+  it('reports a deadlock as transient, so that the Job retries it', async () => {
+    const script = 'DO $$ BEGIN RAISE deadlock_detected; END $$;\n';
+    const path = await directory({ '20260101000000_deadlock': script });
+    await expect(run({ directory: path })).rejects.toMatchObject({ code: 'unavailable' });
+  });
+
   it('continues after its process was killed during a migration', async () => {
     const path = await directory({
       '20260101000000_slow':
