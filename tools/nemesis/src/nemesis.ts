@@ -156,7 +156,8 @@ export async function settle(
 
 /** Minutes and seconds: 1:05.3 */
 export function formatClock(durationMs: number): string {
-  const minutes = Math.floor(durationMs / 60_000);
-  const seconds = ((durationMs % 60_000) / 1_000).toFixed(1).padStart(4, '0');
+  const tenths = Math.round(durationMs / 100);
+  const minutes = Math.floor(tenths / 600);
+  const seconds = ((tenths % 600) / 10).toFixed(1).padStart(4, '0');
   return `${minutes}:${seconds}`;
 }
