@@ -115,6 +115,8 @@ function startApp(platform: Platform, name: keyof typeof heapsMiB, locksAddress:
     NODE_OPTIONS: `--max-old-space-size=${heapsMiB[name]} --max-semi-space-size=1`,
     // On two cores, Kubernetes times out if both workers create 64 Services at a time.
     WORKER_REVISION_CONCURRENCY: '16',
+    // No ingress controller runs, so no Ingress gets an address.
+    IGNORE_INGRESS_ADDRESS: 'true',
     LOCKS_ADDRESS: locksAddress,
     METRICS_TOKEN: metricsToken,
   });
