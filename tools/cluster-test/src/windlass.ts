@@ -1,4 +1,5 @@
 /** The command line of this checkout, connected to the API in the cluster by a forwarded port. */
+import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { type CommandOutcome, eventually, run } from '@windlass/testkit';
 import { commandDeadlineMs, forward, kubectl } from './cluster.ts';
@@ -15,6 +16,8 @@ export type Windlass = {
   readonly pipe: (input: string, ...args: readonly string[]) => Promise<string>;
   /** `windlass apply -f` with this document. Returns any exit code. */
   readonly apply: (document: object, ...args: readonly string[]) => Promise<CommandOutcome>;
+  /** Like `apply`, but returns the running process, so that a test can kill it. */
+  readonly startApply: (document: object, ...args: readonly string[]) => ChildProcess;
 };
 
 /** @param service `windlass` for the single pod, or `windlass-api` */
@@ -37,8 +40,9 @@ export async function createAccountToken(account: string): Promise<string> {
 async function connect(service: string, login: NodeJS.ProcessEnv): Promise<Windlass> {
   const url = `http://localhost:${await forward('windlass', service, 80)}`;
   const env = { ...process.env, WINDLASS_URL: url, ...login };
+  const program = join(root, 'tools/bin/windlass');
   const start = (args: readonly string[], input = '') =>
-    run(join(root, 'tools/bin/windlass'), args, { env, input, deadlineMs: commandDeadlineMs });
+    run(program, args, { env, input, deadlineMs: commandDeadlineMs });
   const pipe = async (input: string, ...args: readonly string[]) => {
     const { exitCode, stdout, stderr } = await start(args, input);
     if (exitCode === 0) return stdout;
@@ -51,5 +55,14 @@ async function connect(service: string, login: NodeJS.ProcessEnv): Promise<Windl
     succeed: (...args) => pipe('', ...args),
     pipe,
     apply: (document, ...args) => start(['apply', '-f', '-', ...args], JSON.stringify(document)),
+    startApply: (document, ...args) => {
+      const child = spawn(program, ['apply', '-f', '-', ...args], {
+        env,
+        stdio: ['pipe', 'ignore', 'inherit'],
+        timeout: commandDeadlineMs,
+      });
+      child.stdin.end(JSON.stringify(document));
+      return child;
+    },
   };
 }
