@@ -8,6 +8,7 @@ import { benchDatabases } from './benches/databases.ts';
 import { benchDeployments } from './benches/deployments.ts';
 import { benchFailover } from './benches/failover.ts';
 import { benchFairness } from './benches/fairness.ts';
+import { benchFiles } from './benches/files.ts';
 import { benchGrowth } from './benches/growth.ts';
 import { benchHeldLocks } from './benches/held-locks.ts';
 import { benchLeases } from './benches/leases.ts';
@@ -33,6 +34,7 @@ const benches: Readonly<Record<string, (argv: readonly string[]) => Promise<void
   deployments: benchDeployments,
   failover: benchFailover,
   fairness: benchFairness,
+  files: benchFiles,
   growth: benchGrowth,
   'held-locks': benchHeldLocks,
   leases: benchLeases,

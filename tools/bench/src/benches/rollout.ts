@@ -3,11 +3,9 @@
  * `helm upgrade --wait` and kubectl. All three change the same kind of Deployment, on simulated pods.
  */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { locateServers, plainEnv, succeed, temporaryFolder } from '@windlass/testkit';
-import { packPackages } from '@windlass/tool-release/pack-packages';
-import { repository } from '../parts/image.ts';
+import { locateServers, succeed, temporaryFolder } from '@windlass/testkit';
+import { buildDeployment, readinessProbe, writeChart } from '../parts/helm-chart.ts';
+import { buildUserEnv, installCli } from '../parts/installed-cli.ts';
 import { startPlatform } from '../parts/platform.ts';
 import { printResult } from '../parts/report.ts';
 import { alternate, compare } from '../parts/rounds.ts';
@@ -15,8 +13,6 @@ import { alternate, compare } from '../parts/rounds.ts';
 /** A simulated pod's start varies by 250 ms, more than the difference between the tools. */
 const rounds = 40;
 const firstImage = 'shop/web:0';
-/** Without a probe, Windlass would watch real pods for 5 s more than the others. */
-const readinessProbe = { httpGet: { path: '/', port: 8080 } };
 const rolloutState =
   '{..containers[0].image},{.status.replicas},{.status.updatedReplicas},{.status.availableReplicas}';
 
@@ -28,19 +24,11 @@ export async function benchRollout(): Promise<void> {
   const api = await platform.startApp('api');
   await platform.startApp('worker');
   await platform.startApp('watcher');
-  const env = {
-    ...plainEnv(),
-    HOME: folder.path,
-    // Users don't set it.
-    NODE_COMPILE_CACHE: undefined,
-    KUBECONFIG: platform.kubeconfigPath,
-    WINDLASS_URL: api.url,
-    WINDLASS_USER: 'bench',
-  };
+  const env = buildUserEnv(folder.path, platform.kubeconfigPath, api.url);
   const servers = locateServers();
   const kubectl = (line: string, input = '') =>
     succeed(servers.path('kubectl'), line.split(' '), { env, input });
-  const chart = writeChart(folder.path);
+  const chart = writeChart(folder.path, [manifest('helm', '{{ .Values.image }}')]);
   const helm = (verb: string, image: string) =>
     succeed(servers.path('helm'), [verb, 'helm', chart, `--set=image=${image}`, '--wait'], {
       env,
@@ -76,26 +64,7 @@ export async function benchRollout(): Promise<void> {
   printResult(compare('rollout', times.ours, times.helm));
 }
 
-/** Packs the CLI as users get it. Returns the path of the command. */
-async function installCli(folder: string): Promise<string> {
-  const files = await packPackages({ root: repository, version: '0.0.0', outDir: folder });
-  const cli = files.filter((file) => file.includes('windlass-cli'));
-  await succeed('npm', ['install', '--prefer-offline', '--prefix', folder, ...cli]);
-  return join(folder, 'node_modules/.bin/windlass');
-}
-
-function writeChart(folder: string): string {
-  const chart = join(folder, 'chart');
-  mkdirSync(join(chart, 'templates'), { recursive: true });
-  writeFileSync(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: web\nversion: 1.0.0\n');
-  writeFileSync(join(chart, 'templates/deployment.yaml'), manifest('helm', '{{ .Values.image }}'));
-  return chart;
-}
-
 function manifest(name: string, image: string): string {
-  const labels = { app: name };
   const pod = { containers: [{ name: 'app', image, readinessProbe }] };
-  const template = { metadata: { labels }, spec: pod };
-  const spec = { selector: { matchLabels: labels }, template };
-  return JSON.stringify({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, spec });
+  return JSON.stringify(buildDeployment(name, pod));
 }

@@ -42,8 +42,17 @@ export type RunningApp = {
   readonly kill: () => Promise<void>;
 };
 
-/** @param options `tracksStatements` loads pg_stat_statements */
-export async function startPlatform({ tracksStatements = false } = {}): Promise<Platform> {
+type PlatformOptions = {
+  /** True: loads pg_stat_statements. */
+  readonly tracksStatements?: boolean;
+  /** False: Kubernetes' controllers and its scheduler have no rate limit. */
+  readonly limitsRequests?: boolean;
+};
+
+export async function startPlatform({
+  tracksStatements = false,
+  limitsRequests = true,
+}: PlatformOptions = {}): Promise<Platform> {
   const folder = temporaryFolder();
   const serverOptions = (name: string) => ({
     dataDir: join(folder.path, name),
@@ -54,7 +63,7 @@ export async function startPlatform({ tracksStatements = false } = {}): Promise<
   const [postgres, nats, kubernetes] = await Promise.all([
     startPostgres({ ...serverOptions('postgres'), tracksStatements }),
     startNats(serverOptions('nats')),
-    startKubernetes(serverOptions('kubernetes')),
+    startKubernetes({ ...serverOptions('kubernetes'), limitsRequests }),
   ]);
   const log = createLog({ app: 'bench', level: 'warn', format: 'text' });
   await migrate({ databaseUrl: postgres.url, log });

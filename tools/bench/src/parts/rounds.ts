@@ -12,6 +12,13 @@ export type Turn = { readonly operations: number; readonly value: number };
 /** With the CPU time per operation of the whole machine: clients, apps and servers. */
 export type Sample = { readonly value: number; readonly cpuUs?: number };
 
+type Schedule<Name extends string> = {
+  readonly warmUps: number;
+  readonly rounds: number;
+  /** Runs before each turn. Its CPU time isn't counted. */
+  readonly prepare?: (side: Name, round: number) => Promise<void>;
+};
+
 const settlePollMs = 50;
 /** A machine with other work never gets quiet. */
 const settlePollsMax = 20;
@@ -19,7 +26,7 @@ const settlePollsMax = 20;
 /** Each side gets the number of the round. Returns their turns, without those of the warm-up. */
 export async function alternate<Name extends string, Done extends Turn>(
   sides: Readonly<Record<Name, (round: number) => Promise<Done>>>,
-  { warmUps, rounds }: { readonly warmUps: number; readonly rounds: number },
+  { warmUps, rounds, prepare }: Schedule<NoInfer<Name>>,
 ) {
   const names = Object.keys(sides) as Name[];
   const samples = {} as Record<Name, (Done & Sample)[]>;
@@ -27,6 +34,10 @@ export async function alternate<Name extends string, Done extends Turn>(
   for (let round = 0; round < warmUps + rounds; round += 1) {
     // In this order, a machine that slows down favours no side.
     for (const name of round % 2 === 0 ? names : names.toReversed()) {
+      if (prepare !== undefined) {
+        await prepare(name, round);
+        await settle();
+      }
       const beforeMs = readBusyMs();
       const turn = await sides[name](round);
       await settle();

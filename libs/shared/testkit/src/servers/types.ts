@@ -135,6 +135,8 @@ export type KubernetesOptions = ServerOptions & {
    * long. Default: 200.
    */
   readonly podStepMs?: number;
+  /** False: the controllers and the scheduler have no rate limit, like KWOK. Default: true. */
+  readonly limitsRequests?: boolean;
   /** More objects for KWOK. **Never for the local stack:** an `Exec` runs commands on this machine. */
   readonly kwokObjects?: readonly object[];
 };

@@ -6,6 +6,7 @@ import type { Credentials } from './credentials.ts';
 export type ControlPlane = {
   readonly dataDir: string;
   readonly durable: boolean;
+  readonly limitsRequests: boolean;
   /** Of the API server. All other listeners are on loopback. */
   readonly bindAddress: string;
   readonly ports: {
@@ -109,7 +110,7 @@ function apiServer({ bindAddress, ports, credentials: { file } }: ControlPlane):
   ];
 }
 
-function controllerManager({ credentials }: ControlPlane): string[] {
+function controllerManager({ credentials, limitsRequests }: ControlPlane): string[] {
   return [
     `--kubeconfig=${credentials.kubeconfigPath('kube-controller-manager')}`,
     '--secure-port=0',
@@ -119,13 +120,12 @@ function controllerManager({ credentials }: ControlPlane): string[] {
     '--horizontal-pod-autoscaler-sync-period=1s',
     `--service-account-private-key-file=${credentials.file('service-account.key')}`,
     `--root-ca-file=${credentials.file('ca.crt')}`,
-    `--kube-api-qps=${clientRequestsPerSecond}`,
-    `--kube-api-burst=${clientRequestsBurst}`,
+    ...buildRateLimit(limitsRequests),
     '--profiling=false',
   ];
 }
 
-function scheduler({ credentials }: ControlPlane): string[] {
+function scheduler({ credentials, limitsRequests }: ControlPlane): string[] {
   return [
     `--kubeconfig=${credentials.kubeconfigPath('kube-scheduler')}`,
     '--secure-port=0',
@@ -133,10 +133,15 @@ function scheduler({ credentials }: ControlPlane): string[] {
     // If it sees a pod before the pod's new volume claim, it can miss the claim's events. By
     // default, it then only tries again after five minutes.
     '--pod-max-in-unschedulable-pods-duration=5s',
-    `--kube-api-qps=${clientRequestsPerSecond}`,
-    `--kube-api-burst=${clientRequestsBurst}`,
+    ...buildRateLimit(limitsRequests),
     '--profiling=false',
   ];
+}
+
+function buildRateLimit(limitsRequests: boolean): string[] {
+  // A negative rate turns off client-go's limiter. Zero would select its default.
+  if (!limitsRequests) return ['--kube-api-qps=-1'];
+  return [`--kube-api-qps=${clientRequestsPerSecond}`, `--kube-api-burst=${clientRequestsBurst}`];
 }
 
 /** KWOK manages the nodes that have this annotation. */

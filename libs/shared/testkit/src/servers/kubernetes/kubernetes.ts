@@ -119,6 +119,7 @@ async function prepare(options: KubernetesOptions): Promise<ControlPlane> {
   return {
     dataDir: options.dataDir,
     durable: options.durable !== false,
+    limitsRequests: options.limitsRequests !== false,
     bindAddress: options.bindAddress ?? '127.0.0.1',
     ports: { api, etcdClient, etcdPeer, kubelet },
     credentials: await prepareCredentials(options.dataDir, api, options.serverName),
