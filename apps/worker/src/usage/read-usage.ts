@@ -1,4 +1,5 @@
 /** Reads and records the usage of the databases in one namespace, with three lists of Kubernetes. */
+import { mapConcurrently } from '@windlass/base';
 import {
   Engine,
   getDriver,
@@ -43,7 +44,7 @@ export async function readUsage(
   const claimList = await kube.listAll(persistentVolumeClaims, options);
   const podList = await kube.listAll(pods, options);
 
-  await forEachConcurrently(databases, async (database) => {
+  await mapConcurrently(databases, databasesAtOnceMax, async (database) => {
     const { resourceName, spec } = database;
     const cluster = clusters.find(({ metadata }) => metadata.name === resourceName);
     if (cluster === undefined) return;
@@ -56,19 +57,6 @@ export async function readUsage(
     const attempt = { checkedAt: new Date().toISOString(), validMs, storage: spec.storage };
     await store.recordUsage(database, updateUsage(database.usage, readings, attempt));
   });
-}
-
-/** Rejects at the first error. */
-async function forEachConcurrently<Item>(
-  items: readonly Item[],
-  handle: (item: Item) => Promise<void>,
-): Promise<void> {
-  // All lanes read from the same iterator, so each item goes to the first lane that is free.
-  const remaining = items.values();
-  const runLane = async () => {
-    for (const item of remaining) await handle(item);
-  };
-  await Promise.all(Array.from({ length: databasesAtOnceMax }, runLane));
 }
 
 async function listIfServed(

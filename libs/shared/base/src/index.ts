@@ -27,6 +27,7 @@ export {
   isPermanentRejection,
   type LoginRejection,
 } from './login.ts';
+export { mapConcurrently } from './map-concurrently.ts';
 export { findSplitName, parseNameList } from './name-list.ts';
 export { type NextStep, type StepAction, stepActions } from './next-step.ts';
 export { type OptionRule, type OptionRules, omitUndefined, option, timerMsMax } from './options.ts';
