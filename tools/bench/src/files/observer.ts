@@ -3,6 +3,7 @@
  * takes little CPU from the side. It dates the pods' last change. Afterwards, lists check the result.
  */
 import { deepStrictEqual } from 'node:assert';
+import { compareText } from '@windlass/base';
 import { deployments, type KubeClient, listAndWatch, pods, services } from '@windlass/kube';
 import { type Deployment, findPodCondition, type Pod } from '@windlass/kube-model';
 import { eventually } from '@windlass/testkit';
@@ -82,9 +83,9 @@ async function checkObjects(kube: KubeClient, namespace: string, release: Releas
   const allServices = await kube.listMetadata(services, { namespace });
   // The namespace `default` also has the API server's own Service.
   const serviceNames = allServices
-    .map(({ metadata }) => metadata.name)
+    .map(({ metadata }) => metadata.name ?? '')
     .filter((name) => name !== 'kubernetes');
-  deepStrictEqual(serviceNames.toSorted(), expected);
+  deepStrictEqual(serviceNames.toSorted(compareText), expected);
 }
 
 function isAvailable({ metadata, status }: Deployment): boolean {
