@@ -11,6 +11,7 @@ import { type DatabaseStore, readConnections } from '@windlass/database-store';
 import type { SafetyPolicy } from '@windlass/deployment-model';
 import type {
   DeadLetterStore,
+  FileStore,
   RequestStore,
   SecretUserStore,
   StatusStore,
@@ -87,6 +88,7 @@ export type ApiDeps = {
   readonly log: Log;
   readonly metrics: Metrics;
   readonly requests: RequestStore;
+  readonly files: FileStore;
   readonly secretUsers: SecretUserStore;
   readonly deadLetters: DeadLetterStore;
   readonly status: StatusStore;
@@ -196,6 +198,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   const routeDeps = buildRouteDeps(deps, { waits, logStreams, readGraphs, onCommitted });
   await addApi(server, {
     ...routeDeps,
+    files: deps.files,
     previews: deps,
     relay: createRelay(supervision),
     locks,
@@ -280,6 +283,7 @@ function createServer({ settings, log, metrics, health }: ApiDeps): FastifyInsta
 /**
  * The routes of one system never get the store of another. They get single functions instead:
  * deployments and secrets look up databases, and databases list the deployments that use them.
+ * Only the routes for files get both.
  */
 function buildRouteDeps(
   deps: ApiDeps,

@@ -27,6 +27,9 @@ import { deploymentRoutes } from './deployments/routes/index.ts';
 import { schemasOfDeployments } from './deployments/schemas/index.ts';
 import type { EventStreams } from './events/event-streams.ts';
 import { streamEventsRoute } from './events/route.ts';
+import type { FileDeps } from './files/dependencies.ts';
+import { fileRoutes } from './files/routes.ts';
+import { fileSchemas } from './files/schemas.ts';
 import { graphsSchema } from './graphs/schemas.ts';
 import type { LockDeps } from './locks/dependencies.ts';
 import { lockRoutes } from './locks/routes.ts';
@@ -69,6 +72,7 @@ import {
 export type ApiServerOptions = {
   readonly deployments: DeploymentDeps;
   readonly databases: DatabaseDeps;
+  readonly files: FileDeps['files'];
   readonly secrets: SecretDeps;
   readonly previews: PreviewDeps;
   readonly locks: LockDeps;
@@ -99,6 +103,7 @@ const namedSchemas = new Set([
   ...schemasOfDeployments,
   ...auditSchemas,
   ...schemasOfDatabases,
+  ...fileSchemas,
   graphsSchema,
   ...secretSchemas,
   ...previewSchemas,
@@ -142,9 +147,9 @@ export async function addApi(server: FastifyInstance, options: ApiServerOptions)
     authorizeRequests(api, options.authorization);
     countPreviewChanges(api, options.previews);
     auditRejections(api, options.rejections);
-    await limitRates(api, options.rateLimit);
+    const countRequests = await limitRates(api, options.rateLimit);
     limitRequestsInFlight(api, readNamedNamespace);
-    addRoutes(api.withTypeProvider<TypeBoxTypeProvider>(), options);
+    addRoutes(api.withTypeProvider<TypeBoxTypeProvider>(), options, countRequests);
   });
 }
 
@@ -153,7 +158,11 @@ function readNamedNamespace(request: FastifyRequest): string | null {
 }
 
 /** All endpoints that need a user. */
-function addRoutes(server: ApiServer, options: ApiServerOptions): void {
+function addRoutes(
+  server: ApiServer,
+  options: ApiServerOptions,
+  countRequests: FileDeps['countRequests'],
+): void {
   const { deployments, authorization, previews, rejections, locks, overview } = options;
   const addGroup = <Deps>(tag: string, routes: readonly AddRoutes<Deps>[], deps: Deps) =>
     void server.register(async (group: ApiServer) => {
@@ -170,6 +179,7 @@ function addRoutes(server: ApiServer, options: ApiServerOptions): void {
     rejections,
   });
   addGroup('databases', databaseRoutes, options.databases);
+  addGroup('files', [fileRoutes], { ...options, countRequests });
   addGroup('secrets', [secretRoutes], options.secrets);
   addGroup('previews', [previewRoutes], previews);
   addGroup('locks', [lockRoutes], locks);
@@ -214,8 +224,8 @@ function serveDocument(server: FastifyInstance, path: string, generate: () => st
 async function limitRates(
   api: FastifyInstance,
   { max, windowMs }: ApiServerOptions['rateLimit'],
-): Promise<void> {
-  if (max === 0) return;
+): Promise<FileDeps['countRequests']> {
+  if (max === 0) return async () => undefined;
   await api.register(rateLimit, {
     max,
     timeWindow: windowMs,
@@ -229,4 +239,8 @@ async function limitRates(
       return new WindlassError('rate-limited', detail, { retryAfterMs: ttl });
     },
   });
+  const countOne = api.createRateLimit();
+  return async (request, count) => {
+    for (let counted = 0; counted < count; counted += 1) await countOne(request);
+  };
 }

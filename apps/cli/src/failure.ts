@@ -46,12 +46,17 @@ export class Failure extends Error {
   }
 }
 
-/** Throws them as one, with the exit code of the first. */
-export function throwIfAny([first, ...rest]: readonly Failure[]): void {
-  if (first === undefined) return;
+/** One failure with the exit code of the first. Null if there are none. */
+export function combineFailures([first, ...rest]: readonly Failure[]): Failure | null {
+  if (first === undefined) return null;
   const { code, message, errors, notes, others } = first;
   const later = rest.flatMap((each) => [each, ...each.others]);
-  throw new Failure(code, message, { errors, notes, others: [...others, ...later] });
+  return new Failure(code, message, { errors, notes, others: [...others, ...later] });
+}
+
+export function throwIfAny(failures: readonly Failure[]): void {
+  const combined = combineFailures(failures);
+  if (combined !== null) throw combined;
 }
 
 export function isProblem(error: unknown, code: string): error is ApiProblem {

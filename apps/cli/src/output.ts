@@ -64,7 +64,7 @@ export function createOutput(io: Io, format: CommonOptions['output']) {
   }
 
   /** Prints text results as they arrive. JSON and YAML are one document with a list of `items`. */
-  async function printEach(views: AsyncIterable<View>): Promise<void> {
+  async function printEach(views: AsyncIterable<View> | Iterable<View>): Promise<void> {
     const items: unknown[] = [];
     for await (const view of views) {
       if (isData) items.push(view.data);

@@ -28,6 +28,7 @@ function start(
         return 0;
       },
     },
+    files: { pruneFiles: async () => 0 },
     deadLetters: { countOpen },
     databases: {
       countOverdue: async () => 3,

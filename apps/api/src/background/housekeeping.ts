@@ -1,6 +1,11 @@
 /** Periodic tasks: measures the backlog in PostgreSQL, and deletes expired rows. */
 import type { DatabaseStore } from '@windlass/database-store';
-import type { DeadLetterStore, RequestStore, StatusStore } from '@windlass/deployment-store';
+import type {
+  DeadLetterStore,
+  FileStore,
+  RequestStore,
+  StatusStore,
+} from '@windlass/deployment-store';
 import type { Loop, Round } from '@windlass/lifecycle';
 import type { Journal, PreviewStore } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
@@ -15,7 +20,7 @@ const backlogPauseMsMax = 30_000;
 const pruneMs = 60_000;
 /** Event streams can be resumed for a day. */
 const activityRetentionMs = 86_400_000;
-/** How long the history of a deleted resource is kept: 30 days. */
+/** How long the history of a deleted resource, or the record of a replaced file, is kept: 30 days. */
 const deletedRetentionMs = 30 * 86_400_000;
 
 type HousekeepingOptions = {
@@ -24,6 +29,7 @@ type HousekeepingOptions = {
     'ping' | 'measureSizeBytes' | 'claimPruning' | 'prune' | 'pruneAudit' | 'pruneDeleted'
   >;
   readonly requests: Pick<RequestStore, 'pruneRevisions'>;
+  readonly files: Pick<FileStore, 'pruneFiles'>;
   readonly deadLetters: Pick<DeadLetterStore, 'countOpen'>;
   readonly databases: Pick<
     DatabaseStore,
@@ -51,13 +57,14 @@ export function createHousekeepingLoops(options: HousekeepingOptions): readonly 
   ];
 }
 
-async function prune({ journal, requests, log }: HousekeepingOptions): Promise<boolean> {
+async function prune({ journal, requests, files, log }: HousekeepingOptions): Promise<boolean> {
   if (!(await journal.claimPruning(pruneMs))) return true;
   const events = await journal.prune(activityRetentionMs);
   const revisions = await requests.pruneRevisions();
   const deleted = await journal.pruneDeleted(deletedRetentionMs);
+  const applied = await files.pruneFiles(deletedRetentionMs);
   const audit = await journal.pruneAudit();
-  const counts = { events, revisions, deleted, audit };
+  const counts = { events, revisions, deleted, files: applied, audit };
   if (Object.values(counts).some((count) => count > 0)) log.debug('rows_pruned', counts);
   return true;
 }

@@ -56,8 +56,7 @@ export async function adoptDatabase(
     const adoption = { ...context, ...(await prepare(deps, command, input)) };
     const put = await databases.transaction((tx) => createByPut(tx, adoption), { rollBack: true });
     if (!('added' in put)) throw toError(put, name);
-    // An adoption is never part of a file.
-    const { effects: _effects, ...verdict } = await dryRunInCluster(deps, command, put);
+    const verdict = await dryRunInCluster(deps, command, put);
     const operations = verdict.valid ? [{ type: OperationType.Adopt, change: adoption.spec }] : [];
     return { ...verdict, operations, settings: {} };
   } catch (error) {

@@ -117,7 +117,7 @@ export async function waitForOperations(
     if (read === null) throw accessLost();
     return read;
   };
-  await slot.wait(required(operations[0], 'an operation').database, async () => {
+  await slot.wait([required(operations[0], 'an operation').database], async () => {
     for (const [index, operation] of latest.entries()) {
       if (!isOpen(operation)) continue;
       const read = (await nullIfUnavailable(readAgain(operation))) ?? operation;

@@ -27,17 +27,11 @@ import {
 } from '@windlass/kube';
 import { clusterDeadlineMs } from '../common/cluster/connection.ts';
 import { takeDryRunSlot } from '../common/http/dry-run.ts';
-import {
-  addQuotaIncreases,
-  findEffects,
-  nothingEarlier,
-  readQuotaIncreases,
-} from '../common/http/earlier.ts';
 import type { Command } from '../common/use-cases/command.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import type { DatabaseDryRun } from './schemas/put.ts';
 
-type ClusterDryRun = Pick<DatabaseDryRun, 'valid' | 'problems' | 'warnings' | 'effects'>;
+type ClusterDryRun = Pick<DatabaseDryRun, 'valid' | 'problems' | 'warnings'>;
 
 type Reader = {
   readonly kube: KubeClient;
@@ -64,8 +58,8 @@ export async function dryRunInCluster(
   command: Command,
   { database, earlier, added }: AcceptedPut,
 ): Promise<ClusterDryRun> {
-  const effects = findEffects(command.earlier ?? nothingEarlier, database.namespace);
-  const passed = { valid: true, problems: [], effects };
+  const { caller, turn } = command;
+  const passed = { valid: true, problems: [] };
   if (kube === null || added.length === 0) return passed;
   const wasCreated = await databases.transaction((tx) => hasBeenCreated(tx, database));
   const userLabel = toUserLabel(database.userId);
@@ -76,13 +70,15 @@ export async function dryRunInCluster(
     wasCreated,
     userLabel,
     backupSecret: parseSecretReference(backupSecret),
-    quotaIncreases: readQuotaIncreases(effects),
+    // Operations don't wait for other databases, so they can't count on room that those free.
+    quotaIncreases: (await turn?.earlier)?.databaseIncreases ?? {},
     now: new Date(),
   };
-  const release = takeDryRunSlot(dryRuns, command.caller, database.namespace);
+  const release = turn ? null : takeDryRunSlot(dryRuns, caller, database.namespace);
   try {
     const { rejection, quotaChange } = await judge(kube, input);
-    if (rejection === null) return { ...passed, effects: addQuotaIncreases(effects, quotaChange) };
+    turn?.pass({ quotaIncreases: quotaChange, isDatabase: true });
+    if (rejection === null) return passed;
     const { code, operation, reason: message } = rejection;
     return { valid: false, problems: [{ code, operation, field: null, message }] };
   } catch (error) {
@@ -90,7 +86,7 @@ export async function dryRunInCluster(
     const message = `The cluster could not check this change, and may still reject it: ${error.message}`;
     return { ...passed, warnings: [{ code: 'not-checked', message }] };
   } finally {
-    release();
+    release?.();
   }
 }
 

@@ -24,14 +24,12 @@ import {
   isOwn,
   lockDatabaseName,
   type NewDatabase,
-  type OperationContext,
   type PutDatabaseOutcome,
   recordPutKey,
 } from '@windlass/database-store';
 import { type ErrorCode, WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
 import { toDryRunProblems } from '../common/http/dry-run.ts';
-import { addUsageChange } from '../common/http/earlier.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
 import { findOffer } from './catalogue.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
@@ -52,7 +50,7 @@ import type { DatabaseDryRun } from './schemas/put.ts';
 import { type UpdateRequest, updateExisting } from './update.ts';
 
 /** The problems that step 1 finds are values, because they must not reject a retry. */
-type PreparedPut = UpdateRequest & {
+export type PreparedPut = UpdateRequest & {
   /** Null if the database already existed. */
   readonly creation: Result<NewDatabase, unknown> | null;
   readonly missing: Missing;
@@ -73,26 +71,38 @@ export async function putDatabase(
   command: Command,
   body: CreateDatabaseBody,
 ): Promise<ChangeResult | DatabaseDryRun> {
-  if (!command.isDryRun) {
-    const put = await acceptPut(deps, command, body);
-    return completePut(deps, command, body, put);
-  }
+  const accept = async () => {
+    const put = await preparePut(deps, command, body);
+    return deps.databases.transaction((tx) => writePut(deps, tx, put), {
+      rollBack: command.isDryRun,
+    });
+  };
+  if (!command.isDryRun) return completePut(deps, command, body, await accept());
   try {
-    const put = await acceptPut(deps, command, body);
-    const verdict = await dryRunInCluster(deps, command, put);
-    if (!verdict.valid) return { ...verdict, operations: [], settings: {} };
-    const operations = put.added.map(({ type, change }) => ({ type, change }));
-    const ofRestore = await listRestoreWarnings(deps, command.caller, body, put);
-    const warnings = [...(verdict.warnings ?? []), ...ofRestore];
-    return {
-      ...addUsageChange(verdict, put.usage),
-      ...(warnings.length > 0 && { warnings }),
-      operations,
-      settings: put.settings,
-    };
+    return await dryRunPut(deps, command, body, await accept());
   } catch (error) {
     return toRejectedDryRun(error);
   }
+}
+
+/** Makes the worker's checks. @param put was rolled back */
+export async function dryRunPut(
+  deps: DatabaseDeps,
+  command: Command,
+  body: CreateDatabaseBody,
+  put: AcceptedPut,
+): Promise<DatabaseDryRun> {
+  const verdict = await dryRunInCluster(deps, command, put);
+  if (!verdict.valid) return { ...verdict, operations: [], settings: {} };
+  const operations = put.added.map(({ type, change }) => ({ type, change }));
+  const ofRestore = await listRestoreWarnings(deps, command.caller, body, put);
+  const warnings = [...(verdict.warnings ?? []), ...ofRestore];
+  return {
+    ...verdict,
+    ...(warnings.length > 0 && { warnings }),
+    operations,
+    settings: put.settings,
+  };
 }
 
 /** @throws the error, if a dry run doesn't list it */
@@ -101,14 +111,13 @@ export function toRejectedDryRun(error: unknown): DatabaseDryRun {
   return { valid: false, problems: toDryRunProblems(error), operations: [], settings: {} };
 }
 
-async function acceptPut(
+/** Steps 2 to 4 of a PUT. @throws WindlassError if it is rejected */
+export function writePut(
   deps: DatabaseDeps,
-  command: Command,
-  body: CreateDatabaseBody,
+  tx: Transaction,
+  put: PreparedPut,
 ): Promise<AcceptedPut> {
-  const context = { ...toWriteContext(command, 'PUT DATABASE', body), ...deps.limits };
-  const put = await preparePut(deps, command, context, body);
-  return acceptOnce(deps, put, (tx, database) =>
+  return acceptOnce(tx, put, (database) =>
     database === null ? createNew(tx, put) : updateExisting(deps, tx, put, database),
   );
 }
@@ -119,14 +128,16 @@ export async function createDatabase(
   command: Command,
   body: CreateDatabaseBody,
 ): Promise<ChangeResult> {
-  const context = { ...toWriteContext(command, 'POST DATABASE', body), ...deps.limits };
-  const put = await preparePut(deps, command, context, body);
-  const accepted = await acceptOnce(deps, put, async (tx, existing) => {
-    if (existing === null) return createNew(tx, put);
-    const isTaken = existing.status === DatabaseStatus.Present || body.restore !== undefined;
-    if (isTaken) return { kind: 'name-taken', own: isOwn(existing, context) ? existing : null };
-    return updateExisting(deps, tx, put, existing);
-  });
+  const put = await preparePut(deps, command, body, 'POST DATABASE');
+  const accepted = await deps.databases.transaction((tx) =>
+    acceptOnce(tx, put, async (existing) => {
+      if (existing === null) return createNew(tx, put);
+      const isTaken = existing.status === DatabaseStatus.Present || body.restore !== undefined;
+      if (isTaken)
+        return { kind: 'name-taken', own: isOwn(existing, put.context) ? existing : null };
+      return updateExisting(deps, tx, put, existing);
+    }),
+  );
   return completePut(deps, command, body, { ...accepted, earlier: accepted.earlier.slice(0, 1) });
 }
 
@@ -148,12 +159,13 @@ async function completePut(
 }
 
 /** Step 1. Another request may create or delete the database before step 2 locks its name. */
-async function preparePut(
+export async function preparePut(
   deps: DatabaseDeps,
   command: Command,
-  context: OperationContext,
   body: CreateDatabaseBody,
+  action = 'PUT DATABASE',
 ): Promise<PreparedPut> {
+  const context = { ...toWriteContext(command, action, body), ...deps.limits };
   const request = { command, context, body };
   const existing = await deps.databases.getDatabase(context.scope, body.name);
   if (existing === null) {
@@ -174,26 +186,18 @@ async function preparePut(
  * @throws WindlassError if the request is rejected
  */
 async function acceptOnce(
-  { databases }: DatabaseDeps,
-  { command, context, body, missing }: PreparedPut,
-  write: (tx: Transaction, database: DatabaseRecord | null) => Promise<PutDatabaseOutcome>,
+  tx: Transaction,
+  { context, body, missing }: PreparedPut,
+  write: (database: DatabaseRecord | null) => Promise<PutDatabaseOutcome>,
 ): Promise<AcceptedPut> {
-  const outcome = await databases.transaction(
-    async (tx) => {
-      const database = await lockDatabaseName(tx, context.scope, body.name);
-      const retry = await findPutRetry(tx, context);
-      if (retry !== null) return retry;
-
-      const written = await write(tx, database);
-      if (!('added' in written)) return written;
-
-      for (const { type } of written.added) requireInstalled(missing, type);
-      await recordPutKey(tx, context, written.database);
-      return written;
-    },
-    { rollBack: command.isDryRun },
-  );
+  const database = await lockDatabaseName(tx, context.scope, body.name);
+  const retry = await findPutRetry(tx, context);
+  const outcome = retry ?? (await write(database));
   if (!('added' in outcome)) throw toError(outcome, body.name);
+  if (retry !== null) return outcome;
+
+  for (const { type } of outcome.added) requireInstalled(missing, type);
+  await recordPutKey(tx, context, outcome.database);
   return outcome;
 }
 

@@ -1,36 +1,20 @@
 /** Lets the preflight check of a dry run see what the earlier documents of a file would do. */
 import type { PreflightSources } from '@windlass/deployment-cluster';
-import {
-  assumeSurroundings,
-  type DesiredChange,
-  databaseNames,
-  toNewDatabaseValue,
-} from '@windlass/deployment-model';
-import {
-  type Earlier,
-  findEffects,
-  findNewDatabase,
-  readQuotaIncreases,
-} from '../common/http/earlier.ts';
+import { assumeSurroundings, type DesiredChange, listDatabases } from '@windlass/deployment-model';
+import type { FileTurn, NamespaceEffects } from '../common/use-cases/file-turn.ts';
 
 export function assumeEarlier(
-  sources: PreflightSources,
+  sources: Omit<PreflightSources, 'kube'>,
   { spec, identity: { namespace } }: DesiredChange,
-  earlier: Earlier,
+  turn: FileTurn,
+  effects: NamespaceEffects,
 ): PreflightSources {
-  const newDatabases = databaseNames(spec).flatMap(
-    (name) => findNewDatabase(earlier, name, namespace) ?? [],
-  );
-  const emptyDatabases = newDatabases.filter(({ isEmpty }) => isEmpty).map(({ name }) => name);
-  const isNew = (source: string) =>
-    newDatabases.some(({ name }) => toNewDatabaseValue(name) === source);
-  const effects = findEffects(earlier, namespace);
-  const quotaIncreases = readQuotaIncreases(effects);
+  const used = listDatabases({ spec, namespace });
+  const emptyDatabases = used.filter((name) => turn.emptyDatabases.includes(name));
   return {
     ...sources,
-    findDatabase: async (source) =>
-      isNew(source) ? { status: 'present' } : sources.findDatabase(source, namespace),
+    kube: turn.cachedKube,
     assume: (surroundings) =>
-      assumeSurroundings(surroundings, effects, emptyDatabases, quotaIncreases),
+      assumeSurroundings(surroundings, effects, emptyDatabases, effects.quotaIncreases),
   };
 }

@@ -5,6 +5,7 @@ import {
   dependencyProblems,
   Operation,
   operationChange,
+  operationProperties,
   readRestored,
   type SpecChange,
   settleReplicas,
@@ -41,6 +42,7 @@ import {
 } from './errors.ts';
 import { planReadoption, type Readoption } from './plan-readoption.ts';
 import { admitChange } from './policy.ts';
+import { adaptChangeToPreview } from './preview-jobs.ts';
 import { checkUnadoption } from './read-adoption.ts';
 import type { PatchBody } from './schemas/request.ts';
 import { checkUnappliedSpec } from './unapplied-spec.ts';
@@ -96,7 +98,10 @@ export async function changeDeployment(
     if (!planned.ok) return { kind: 'rejected', error: planned.error };
     const denial = await checkUnappliedSpec(tx, command.caller, locked.current, planned.value);
     if (denial !== null) throw denial;
-    return addRevision(tx, locked, input, settleReplicas(locked.current, planned.value));
+    const settled = settleReplicas(locked.current, planned.value);
+    if (!operationProperties[operation].appliesSpec) return addRevision(tx, locked, input, settled);
+    const place = { caller: command.caller, namespace: locked.record.namespace, tx };
+    return addRevision(tx, locked, input, await adaptChangeToPreview(deps, place, settled));
   });
   const dataWarning =
     operation === 'ROLLBACK' && (await warnAboutData(deps, toReadScope(command.caller), outcome));

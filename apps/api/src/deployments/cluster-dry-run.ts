@@ -50,13 +50,8 @@ import type { KubeObject } from '@windlass/kube-model';
 import { clusterDeadlineMs, clusterFailure } from '../common/cluster/connection.ts';
 import type { Caller } from '../common/http/caller.ts';
 import { takeDryRunSlot } from '../common/http/dry-run.ts';
-import {
-  addQuotaIncreases,
-  type Earlier,
-  findEffects,
-  nothingEarlier,
-} from '../common/http/earlier.ts';
 import type { Slots } from '../common/http/slots.ts';
+import { type FileTurn, noEffects } from '../common/use-cases/file-turn.ts';
 import { assumeEarlier } from './assume-earlier.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 
@@ -66,13 +61,10 @@ type ClusterDryRun = Omit<DryRun, 'valid' | 'changes'>;
 type DryRunChange = Omit<DesiredChange, 'identity'> & {
   readonly identity: Omit<DeploymentIdentity, 'userLabel'>;
   readonly sources: Omit<PreflightSources, 'kube'>;
-  readonly earlier?: Earlier | undefined;
+  readonly turn?: FileTurn | undefined;
   /** The request would add no revision, so only the present state is checked. */
   readonly isUnchanged?: boolean;
-  /**
-   * The Ingress isn't sent then. An ingress controller's webhook would reject it, even if an earlier
-   * document of the file gives up the address.
-   */
+  /** The Ingress isn't sent then, because an ingress controller's webhook would reject it. */
   readonly isAddressTaken?: boolean;
 };
 
@@ -83,7 +75,7 @@ const refusedByKubernetes: RevisionCode = 'refused-by-kubernetes';
 const attemptsMax = 5;
 
 /**
- * Like `dryRun`, but takes one of the caller's slots.
+ * Like `dryRun`, but takes one of the caller's slots, unless its file has done that.
  *
  * @throws WindlassError `rate-limited` if none is free
  */
@@ -93,6 +85,7 @@ export function limitedDryRun(
   caller: Caller,
   input: DryRunChange,
 ): Promise<ClusterDryRun> {
+  if (input.turn !== undefined) return dryRun(kube, input);
   const release = takeDryRunSlot(slots, caller, input.identity.namespace);
   return dryRun(kube, input).finally(release);
 }
@@ -121,9 +114,9 @@ async function attemptDryRun(
   const change = { ...input, identity };
   const { spec } = change;
   const { appliesSpec } = operationProperties[change.operation];
-  const { earlier = nothingEarlier } = input;
-  const effects = findEffects(earlier, identity.namespace);
+  const { turn } = input;
   const live = await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs });
+  const effects = (await turn?.earlier) ?? noEffects;
   const state = assumeState(live, change, effects);
   const selector = identity.adopted && state.deployment ? podSelector(state.deployment) : undefined;
   const manifests = {
@@ -137,7 +130,10 @@ async function attemptDryRun(
   if (!identity.adopted && isOwnedByAnotherUser(state, identity))
     return { ...manifests, problems: [], diff: [] };
   const scope = { namespace: identity.namespace, deadlineMs: clusterDeadlineMs };
-  const check = createPreflight(assumeEarlier({ kube, ...input.sources }, change, earlier), scope);
+  const sources = turn
+    ? assumeEarlier(input.sources, change, turn, effects)
+    : { ...input.sources, kube };
+  const check = createPreflight(sources, scope);
   if (input.isUnchanged) {
     const { warnings = [] } = state.deployment ? await check({ change, state, calls: [] }) : {};
     return { ...manifests, problems: [], diff: [], warnings: [...warnings] };
@@ -148,10 +144,17 @@ async function attemptDryRun(
     const problem = { code: obstacleCodes[obstacle], field: null, message };
     return { ...manifests, problems: [problem], diff: [] };
   }
+  const proposal = { change, state, calls: plan.calls };
+  const { warnings, refusals, quotaIncreases, quotaSurge } = await check(proposal);
+  // A rejected change takes no room from the next ones.
+  const room = refusals.length === 0 && { quotaIncreases, quotaSurge };
+  turn?.pass({ objects: addEffects(effects, proposal), ...room });
+
+  const skipsIngress = input.isAddressTaken || turn?.takesAddress;
   const results = await Promise.all(
     plan.calls
       .filter((call) => call.verb !== 'own' && !writesAssumedClaim(call, effects))
-      .filter((call) => !(call.kind === 'Ingress' && input.isAddressTaken))
+      .filter((call) => !(call.kind === 'Ingress' && skipsIngress))
       .map((call) => (isLast ? withoutPrecondition(call) : call))
       .map((call) => dryRunCall(kube, call, state, identity)),
   );
@@ -159,23 +162,11 @@ async function attemptDryRun(
   const release = manifests.runsRelease
     ? await dryRunReleaseCommand(kube, change, state, plan.calls)
     : [];
-  const proposal = { change, state, calls: plan.calls };
-  const { warnings, refusals, quotaIncreases } = await check(proposal);
-  const problems = [
-    ...refusals,
-    ...denials,
-    ...release,
-    ...results.flatMap((each) => each.problems),
-  ];
-  // A rejected change takes no room from the next ones. The workers may have a missing permission.
-  const isRejected = problems.some(({ code }) => code !== 'permission-missing');
-  const counted = isRejected ? effects : addQuotaIncreases(effects, quotaIncreases);
   return {
     ...manifests,
     ...(warnings.length > 0 && { warnings: [...warnings] }),
-    problems,
+    problems: [...refusals, ...denials, ...release, ...results.flatMap((each) => each.problems)],
     diff: results.flatMap(({ diff }) => diff),
-    effects: { ...counted, ...addEffects(effects, proposal) },
   };
 }
 

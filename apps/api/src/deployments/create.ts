@@ -1,8 +1,8 @@
 /** Creates a deployment: checks it, then saves its request with the first revision. */
 import { newUuid, shortName } from '@windlass/base';
 import { listObjectNames } from '@windlass/deployment-model';
-import type { AcceptOutcome } from '@windlass/deployment-store';
-import type { WriteContext } from '@windlass/postgres';
+import type { AcceptInput, AcceptOutcome } from '@windlass/deployment-store';
+import type { Transaction, WriteContext } from '@windlass/postgres';
 import { type Command, toWriteContext } from '../common/use-cases/command.ts';
 import { chooseNamespace } from '../common/use-cases/names.ts';
 import { buildNamespaceContext } from '../tenancy/authorization/namespaces.ts';
@@ -14,6 +14,7 @@ import { type Creation, dryRunCreation } from './dry-run.ts';
 import { identifierTaken } from './errors.ts';
 import { checkIngress } from './ingress-rules.ts';
 import { checkSize, classifyOwners } from './policy.ts';
+import { suspendJobsInPreview } from './preview-jobs.ts';
 import type { CreateBody } from './schemas/request.ts';
 
 const replicasDefault = 1;
@@ -49,20 +50,32 @@ async function isKeyUsed(
   return found?.idempotencyKey === key && found.userId === userId;
 }
 
+/** @param tx that of a file, whose earlier documents may have created its databases */
 export async function checkCreation(
   deps: DeploymentDeps,
-  command: Pick<Command, 'caller' | 'earlier'>,
+  command: Pick<Command, 'caller'>,
   { identifier, namespace: inBody, ...fields }: CreateBody,
+  tx?: Transaction,
 ): Promise<Creation> {
   const { caller } = command;
   const namespace = chooseNamespace(identifier, inBody) ?? deps.defaultNamespace;
   const replicas = fields.replicas ?? fields.autoscale?.min ?? replicasDefault;
-  const withDefaults = { ...fields, replicas };
-  const { filled: spec, error } = await fillVariables(deps, command, withDefaults, { namespace });
+  const withDefaults = await suspendJobsInPreview(
+    deps,
+    { caller, namespace, tx },
+    { ...fields, replicas },
+  );
+  const { filled: spec, error } = await fillVariables(
+    deps,
+    command,
+    withDefaults,
+    { namespace },
+    tx,
+  );
   const excess = checkSize(spec);
   if (excess !== null) return { identifier, namespace, spec, rejection: excess };
   const name = shortName(identifier);
-  const owners = await deps.readDatabaseOwners(namespace, [...listObjectNames(spec), name]);
+  const owners = await deps.readDatabaseOwners(namespace, [...listObjectNames(spec), name], tx);
   const databaseOwners = classifyOwners(caller.userId, owners);
   const context = { ...buildNamespaceContext(caller, namespace), databaseOwners, present: [] };
   const rejection =
@@ -76,16 +89,24 @@ export async function checkCreation(
   if (spec.ingress === undefined) return creation;
   return {
     ...creation,
-    check: (tx) => checkIngress(deps, tx, { ...creation, caller, before: null }),
+    check: (client) => checkIngress(deps, client, { ...creation, caller, before: null }),
   };
 }
 
 export function acceptCreation(
   deps: DeploymentDeps,
+  context: WriteContext,
+  creation: Creation,
+): Promise<AcceptOutcome> {
+  return deps.requests.acceptRequest(toAcceptInput(deps, context, creation));
+}
+
+export function toAcceptInput(
+  deps: DeploymentDeps,
   { scope, teamNamespaces, actor, key, payloadHash, traceparent }: WriteContext,
   { identifier, namespace, spec, adopted, ownerId, check }: Creation,
-): Promise<AcceptOutcome> {
-  return deps.requests.acceptRequest({
+): AcceptInput {
+  return {
     id: newUuid(),
     idempotencyKey: key ?? newUuid(),
     scope,
@@ -101,5 +122,5 @@ export function acceptCreation(
     traceparent,
     // Keys are per user, so the caller's key must not be saved for the owner.
     ...(ownerId !== undefined && { ownerId, idempotencyKey: newUuid(), quota: noQuota }),
-  });
+  };
 }

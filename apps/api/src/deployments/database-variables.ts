@@ -8,7 +8,6 @@ import {
 import { WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
 import { toReadScope } from '../common/http/caller.ts';
-import { findNewDatabase, nothingEarlier } from '../common/http/earlier.ts';
 import type { Command } from '../common/use-cases/command.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 
@@ -24,17 +23,13 @@ type Filled<Body> = {
 /** A plain name only finds a database in the deployment's `namespace`. */
 export async function fillVariables<Body extends VariableUser>(
   deps: Pick<DeploymentDeps, 'readDatabaseConnections'>,
-  { caller, earlier = nothingEarlier }: Pick<Command, 'caller' | 'earlier'>,
+  { caller }: Pick<Command, 'caller'>,
   body: Body,
   { namespace }: { readonly namespace: string },
   tx?: Transaction,
 ): Promise<Filled<Body>> {
   const names = databaseNames(body);
-  const found = await deps.readDatabaseConnections(toReadScope(caller), names, namespace, tx);
-  const connections = new Map(found);
-  for (const name of names) {
-    if (findNewDatabase(earlier, name, namespace) !== undefined) connections.set(name, 'new');
-  }
+  const connections = await deps.readDatabaseConnections(toReadScope(caller), names, namespace, tx);
   const fields = databaseProblems(body, connections, namespace);
   const detail = "Some variables can't be filled in from their database.";
   return {

@@ -17,7 +17,6 @@ import { type QuotaHolder, type Transaction, toQuotaHolder } from '@windlass/pos
 import { requireKube } from '../common/cluster/connection.ts';
 import { type Caller, toScope } from '../common/http/caller.ts';
 import { toDryRunProblems } from '../common/http/dry-run.ts';
-import { addUsageChange, type Earlier, listUsageChanges } from '../common/http/earlier.ts';
 import type { Command } from '../common/use-cases/command.ts';
 import { type DryRunProblem, limitedDryRun } from './cluster-dry-run.ts';
 import type { DeploymentDeps } from './dependencies.ts';
@@ -41,7 +40,7 @@ export type Creation = {
 /** Sends the planned change of an existing deployment to the cluster as a dry run. */
 export async function dryRunChange(
   deps: DeploymentDeps,
-  { caller, earlier }: Command,
+  { caller, turn }: Command,
   outcome: Outcome,
 ): Promise<DryRun> {
   if (!('request' in outcome)) {
@@ -54,7 +53,7 @@ export async function dryRunChange(
   if (outcome.kind !== 'planned' && !isUnchanged) return noChange;
   const present = { input: null, change: { spec: request.spec, patch: {} }, applied: request };
   const { input, change, applied } = outcome.kind === 'planned' ? outcome : present;
-  const { shortages = [], usage } = outcome.kind === 'planned' ? outcome : {};
+  const shortages = outcome.kind === 'planned' ? outcome.shortages : [];
   const { identifier, namespace, userId, id: requestId, revision } = request;
   const [installation, seen, adopted] = await Promise.all([
     deps.installation(),
@@ -77,7 +76,7 @@ export async function dryRunChange(
     operation: input?.operation ?? Operation.Update,
     acceptedRisk: input?.acceptedRisk ?? null,
     sources: toSources(deps, caller),
-    earlier,
+    turn,
     isUnchanged,
     isAddressTaken: shortages.some(({ kind }) => kind === 'address-taken'),
     settings: deps.manifestSettings,
@@ -91,8 +90,7 @@ export async function dryRunChange(
   const rollbackTarget = await findRollbackTarget(deps, request, change);
   const problems = [...shortages.map(toError).flatMap(toDryRunProblems), ...result.problems];
   const valid = problems.length === 0;
-  const counted = addUsageChange(result, usage);
-  return { ...counted, changes, valid, problems, ...(rollbackTarget && { rollbackTarget }) };
+  return { ...result, changes, valid, problems, ...(rollbackTarget && { rollbackTarget }) };
 }
 
 /** Like the worker, the check sees all databases. It only reports on those that the spec has. */
@@ -125,53 +123,74 @@ async function findRollbackTarget(
 
 export async function dryRunCreation(
   deps: DeploymentDeps,
-  { caller, earlier }: Command,
+  command: Command,
   { identifier, namespace, spec, ownerId, rejection, check, ...creation }: Creation,
 ): Promise<DryRun> {
-  const kube = requireKube(deps.kube);
+  requireKube(deps.kube);
   const { requests } = deps;
+  const { caller } = command;
   const error = rejection ?? (check && (await requests.transaction(check)));
   if (error) return toRejectedDryRun(error);
   const { userId } = caller;
   const scope = toScope(caller);
-  const requestId = newUuid();
+  const id = newUuid();
   const adopted = creation.adopted ?? null;
   const managing = await requests.findManaging(scope, namespace, { identifier, adopted });
   if (managing !== null && managing.identifier !== identifier)
     return toRejectedDryRun(objectTaken(managing));
   const quotaHolder = toQuotaHolder({ teamNamespaces: caller.teams.all }, { namespace, userId });
-  const [holders, usedAddress, overQuota, installation] = await Promise.all([
+  const [holders, usedAddress, overQuota] = await Promise.all([
     requests.listRequests({ userId: null }, { identifier }, { limit: 1, after: null }),
-    requests.checkAddresses(scope, requestId, spec),
-    ownerId === undefined ? listQuotaProblems(deps, quotaHolder, spec, earlier) : [],
-    deps.installation(),
+    requests.checkAddresses(scope, id, spec),
+    ownerId === undefined ? listQuotaProblems(deps, quotaHolder, spec) : [],
   ]);
   const [holder] = holders.items;
   const isFree =
     holder === undefined ||
     (holder.type === RequestType.Delete && holder.status === RequestStatus.Success);
   const taken = { code: 'identifier-taken', field: 'identifier', message: 'is taken' };
-  const result = await limitedDryRun(kube, deps.dryRuns, caller, {
-    identity: { identifier, namespace, userId, requestId, installation, adopted, revision: 1 },
-    spec,
-    patch: null,
-    applied: null,
-    uid: null,
-    sources: toSources(deps, caller),
-    earlier,
-    isAddressTaken: usedAddress !== null,
-    settings: deps.manifestSettings,
-    operation: adopted === null ? Operation.Create : Operation.Adopt,
-  });
+  const result = await dryRunNew(
+    deps,
+    command,
+    { id, identifier, namespace, spec, adopted },
+    usedAddress !== null,
+  );
   const problems = [
     ...(isFree ? [] : [taken]),
     ...(usedAddress === null ? [] : toDryRunProblems(addressTaken(usedAddress))),
     ...overQuota,
     ...result.problems,
   ];
+  return { ...result, valid: problems.length === 0, problems };
+}
+
+type NewRequest = Pick<RequestRecord, 'id' | 'identifier' | 'namespace' | 'spec'> & {
+  readonly adopted: Adopted | null;
+};
+
+/** The part of a creation's dry run that needs the cluster. */
+export async function dryRunNew(
+  deps: DeploymentDeps,
+  { caller, turn }: Command,
+  { id: requestId, identifier, namespace, spec, adopted }: NewRequest,
+  isAddressTaken = false,
+): Promise<DryRun> {
+  const { userId } = caller;
+  const installation = await deps.installation();
+  const result = await limitedDryRun(requireKube(deps.kube), deps.dryRuns, caller, {
+    identity: { identifier, namespace, userId, requestId, installation, adopted, revision: 1 },
+    spec,
+    patch: null,
+    applied: null,
+    uid: null,
+    sources: toSources(deps, caller),
+    turn,
+    isAddressTaken,
+    settings: deps.manifestSettings,
+    operation: adopted === null ? Operation.Create : Operation.Adopt,
+  });
   const changes = adopted === null ? [...diffSpecs(null, spec)] : [];
-  const usage = { holder: quotaHolder.id, ...countNewUsage(spec) };
-  return { ...addUsageChange(result, usage), changes, valid: problems.length === 0, problems };
+  return { ...result, changes, valid: result.problems.length === 0 };
 }
 
 export function toRejectedDryRun(error: WindlassError): DryRun {
@@ -192,14 +211,9 @@ async function listQuotaProblems(
   { quota, requests }: DeploymentDeps,
   holder: QuotaHolder,
   spec: DeploymentSpec,
-  earlier: Earlier | undefined,
 ): Promise<readonly DryRunProblem[]> {
   const used = await requests.countUsage(holder.id);
-  const context = { quota, assumedUsage: listUsageChanges(earlier) };
-  const exceeded = listExceededQuotas(holder, context, used, countNewUsage(spec));
+  const more = { deployments: 1, replicas: countReplicasMax(spec) };
+  const exceeded = listExceededQuotas(holder, { quota }, used, more);
   return exceeded.flatMap((each) => toDryRunProblems(quotaExceeded(each, spec)));
-}
-
-function countNewUsage(spec: DeploymentSpec) {
-  return { deployments: 1, replicas: countReplicasMax(spec) };
 }

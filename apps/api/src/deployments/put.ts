@@ -11,6 +11,7 @@ import {
   Operation,
   planPut,
   RequestStatus,
+  type SpecChange,
   settleReplicas,
 } from '@windlass/deployment-model';
 import {
@@ -37,10 +38,11 @@ import type { DeploymentDeps } from './dependencies.ts';
 import { dryRunCreation } from './dry-run.ts';
 import { identifierTaken, type Outcome } from './errors.ts';
 import { admitChange } from './policy.ts';
+import { suspendJobsInPreview } from './preview-jobs.ts';
 import type { CreateBody, PutBody } from './schemas/request.ts';
 
 /** One PUT request, as its steps pass it on. */
-type Put = {
+export type Put = {
   readonly command: Command;
   readonly input: ChangeInput;
   readonly body: CreateBody;
@@ -63,14 +65,7 @@ export async function putDeployment(
   // This throws if the identifier and the body name different namespaces.
   chooseNamespace(identifier, body.namespace);
   if (command.isDryRun) requireKube(deps.kube);
-  const input = {
-    ...toWriteContext(command, `PUT ${identifier}`, body),
-    operation: Operation.Update,
-    quota: deps.quota,
-    openRevisionsMax: deps.openRevisionsMax,
-    isDryRun: command.isDryRun,
-    acceptedRisk: command.acceptedRisk,
-  };
+  const input = toChangeInput(deps, command, identifier, body);
   const put: Put = { command, input, body: { ...body, identifier } };
   using slot = deps.waits.reserve(command);
 
@@ -89,6 +84,22 @@ export async function putDeployment(
   const retried = await updateOrRepair(deps, put);
   if (retried === null) throw identifierTaken(null);
   return await completeChange(deps, command, slot, retried);
+}
+
+export function toChangeInput(
+  deps: DeploymentDeps,
+  command: Command,
+  identifier: string,
+  body: PutBody | null,
+): ChangeInput {
+  return {
+    ...toWriteContext(command, `PUT ${identifier}`, body),
+    operation: Operation.Update,
+    quota: deps.quota,
+    openRevisionsMax: deps.openRevisionsMax,
+    isDryRun: command.isDryRun,
+    acceptedRisk: command.acceptedRisk,
+  };
 }
 
 /**
@@ -126,12 +137,21 @@ function updateExisting(
     const retry = await findPutRetry(tx, locked, put.input);
     if (retry !== null) return retry;
     checkTarget(deps, put, record);
-    return reviseIfDifferent(deps, tx, locked, put, drift);
+    const hasDrifted = drift?.revision === record.revision && drift.hasDrifted;
+    const plan = await planUpdate(deps, tx, locked, put, hasDrifted);
+    if (plan.kind === 'different') return addRevision(tx, locked, put.input, plan.change);
+    // "Unchanged" is only final, and stored for retries, after the cluster has been checked.
+    if (plan.kind === 'unchanged' && drift !== null) await recordPutKey(tx, locked, put.input);
+    return plan;
   });
 }
 
 /** @throws WindlassError if the caller means another version or namespace than the stored one */
-function checkTarget(deps: DeploymentDeps, { command, body }: Put, record: RequestRecord): void {
+export function checkTarget(
+  deps: DeploymentDeps,
+  { command, body }: Put,
+  record: RequestRecord,
+): void {
   const { identifier, namespace } = body;
   checkPrecondition(command, 'deployment', record.version);
   if (namespace !== undefined && namespace !== record.namespace) {
@@ -141,42 +161,44 @@ function checkTarget(deps: DeploymentDeps, { command, body }: Put, record: Reque
   checkPutTarget(command.caller, meantNamespace, record);
 }
 
-/** Adds a revision if the body changes something, and that change is allowed. */
-async function reviseIfDifferent(
+type UpdatePlan = Outcome | { readonly kind: 'different'; readonly change: SpecChange };
+
+/** `different` if the body changes something, and that change is allowed. Writes nothing. */
+export async function planUpdate(
   deps: DeploymentDeps,
   tx: Transaction,
   locked: LockedRequest,
   { command, input, body }: Put,
-  drift: DriftCheck | null,
-): Promise<Outcome> {
+  hasDrifted: boolean,
+): Promise<UpdatePlan> {
   const { record, current } = locked;
-  const { identifier: _identifier, namespace: _namespace, ...spec } = body;
-  const conflict = checkReplicas(spec);
+  const { caller } = command;
+  const { identifier: _identifier, namespace: _namespace, ...fields } = body;
+  const conflict = checkReplicas(fields);
   if (conflict !== null) return { kind: 'rejected', error: conflict };
 
+  const spec = await suspendJobsInPreview(
+    deps,
+    { caller, namespace: record.namespace, tx },
+    fields,
+  );
   const variables = await fillVariables(deps, command, spec, current, tx);
   const state = await readPutState(tx, locked);
-  const hasDrifted = drift?.revision === record.revision && drift.hasDrifted;
   const planned = planPut(variables.filled, { ...state, hasDrifted });
-  if (planned === null) {
-    // "Unchanged" is only final, and stored for retries, after the cluster has been checked.
-    if (drift !== null) await recordPutKey(tx, locked, input);
-    return { kind: 'unchanged', request: record };
-  }
+  if (planned === null) return { kind: 'unchanged', request: record };
 
   const blocked = checkRequestState(locked, input);
   if (blocked !== null) return blocked;
   const change = settleReplicas(current, planned);
-  const error = variables.error ?? (await admitChange(deps, tx, command.caller, current, change));
-  if (error !== null) return { kind: 'rejected', error };
-  return addRevision(tx, locked, input, change);
+  const error = variables.error ?? (await admitChange(deps, tx, caller, current, change));
+  return error === null ? { kind: 'different', change } : { kind: 'rejected', error };
 }
 
 /**
  * Whether the cluster differs from the applied spec. Also true if the cluster doesn't respond, so
  * that a worker checks it.
  */
-async function checkDrift(
+export async function checkDrift(
   deps: DeploymentDeps,
   request: RequestRecord,
   { service }: PutBody,

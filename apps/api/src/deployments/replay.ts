@@ -14,6 +14,7 @@ import { type Caller, toActor, toScope } from '../common/http/caller.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { noDeadLetter } from './errors.ts';
 import { admitChange } from './policy.ts';
+import { adaptChangeToPreview } from './preview-jobs.ts';
 import { checkAdoptionNamespace, checkUnadoption } from './read-adoption.ts';
 import type { ReplayCounts } from './schemas/dead-letter.ts';
 import { checkUnappliedSpec } from './unapplied-spec.ts';
@@ -98,7 +99,9 @@ export async function tryReplay(
     if (replay.kind !== 'replayable') return replay;
     const error = await admitReplay(deps, tx, caller, replay);
     if (error !== null) return { kind: 'rejected', error };
-    return addReplay(tx, replay, toActor(caller));
+    const place = { caller, namespace: replay.locked.record.namespace, tx };
+    const change = await adaptChangeToPreview(deps, place, replay.change);
+    return addReplay(tx, { ...replay, change }, toActor(caller));
   });
   if (outcome.kind === 'replayed') deps.onCommitted(outcome.request);
   return outcome;

@@ -1,5 +1,9 @@
 /** Reads what deployments contribute to /overview and /why. The model diagnoses it. */
-import { describeRevision, summarizeRevision } from '@windlass/deployment-model';
+import {
+  describePrerequisites,
+  describeRevision,
+  summarizeRevision,
+} from '@windlass/deployment-model';
 import {
   adviseOnVolume,
   diagnoseDeployment,
@@ -8,7 +12,7 @@ import {
   selectUnhealthy,
   summarizeDeployments,
 } from '@windlass/deployment-model/diagnosis';
-import type { DeploymentRecord } from '@windlass/deployment-store';
+import type { DeploymentRecord, ListedRevision } from '@windlass/deployment-store';
 import { type LockWaits, problemsShownMax } from '@windlass/diagnosis';
 import type { Scope } from '@windlass/postgres';
 import type { Pod } from '../common/cluster/schemas.ts';
@@ -50,7 +54,7 @@ export function createDeploymentReports(deps: Deps): SystemReports {
         const revision = [each.operation, each.previousSpec, each.spec, each.restartCause] as const;
         const change = describeRevision(...revision);
         const states = {
-          OPEN: each.release ? ' (releasing)' : '',
+          OPEN: describeOpen(each),
           FAILURE: ' (failed)',
           SUCCESS: '',
         };
@@ -66,6 +70,11 @@ export function createDeploymentReports(deps: Deps): SystemReports {
         };
       }),
   };
+}
+
+function describeOpen({ waitsFor, release }: ListedRevision): string {
+  if (waitsFor !== null) return ` (waiting for ${describePrerequisites(waitsFor.prerequisites)})`;
+  return release === null ? '' : ' (releasing)';
 }
 
 /** Takes either form of the name. */

@@ -87,6 +87,7 @@ function waitOn(
     seen: null,
     warnings: [],
     acceptedRisk: null,
+    waitsFor: null,
   } as const;
   const getAwaited = async () => ({ ...own, healthy: false, createdBy: 'alice', endedAt: null });
   return waitForRollout({ ...requests, getAwaited, readWarnings: async () => [] }, slot, wait);

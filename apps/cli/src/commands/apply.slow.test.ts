@@ -231,8 +231,8 @@ describe.concurrent('the dependants of a change', () => {
       { database: 'mails', engine: 'postgres' },
     ];
     expect(await apply(items, ' --dry-run')).toMatch(/^0 .*deployment inbox.*deployment mailer/s);
-    expect(await apply(items, ' --no-wait')).toMatch(/^1 .*Not applied: deployment mailer/s);
-    expect(await run('export mailer')).toMatch(/^3 /);
+    expect(await apply(items)).toMatch(/^1 .*deployment mailer in \S+: not created/s);
+    expect(await kubectl(`get deployments -n ${namespace} -o name`)).not.toContain('mailer');
   });
 
   it('are awaited after a rotation, and named by a halt', async () => {

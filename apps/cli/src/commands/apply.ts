@@ -1,43 +1,39 @@
 /**
- * `apply` reads the documents (files.ts), checks all of them (dry-run.ts), and applies one after the
- * other (rollout.ts). Then it soaks (soak.ts), or rolls back after a failure (undo.ts).
+ * `apply` reads the documents (files.ts), and sends them in one request (send-file.ts). The server
+ * finishes the file. The command only follows it (follow-file.ts), gives the verdict
+ * (file-verdict.ts), and then soaks (soak.ts) or rolls back (undo.ts).
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { Schemas } from '@windlass/api-client';
-import { formatIdentifier, routeRoles } from '@windlass/base';
-import { revisionCodes } from '@windlass/deployment-model/revision-codes';
-import { ExitCode } from '@windlass/errors';
-import { Failure, toFailure } from '../failure.ts';
+import { bodyOf } from '@windlass/api-client';
+import { raceDeadline, required, routeRoles } from '@windlass/base';
+import { combineFailures, Failure, toFailure } from '../failure.ts';
+import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
-import {
-  type Document,
-  databaseBody,
-  deploymentBody,
-  findPlaceholders,
-  formatDocument,
-} from '../text/documents.ts';
-import { finishOperation, warnIfArchiveEnds } from './databases.ts';
-import { rejectIfPaused } from './deployments.ts';
-import { checkFirst, createDryRun } from './dry-run.ts';
-import { changeDocuments, resolveDocuments, tryEach, withPlace } from './files.ts';
+import { type Document, databaseBody, findPlaceholders } from '../text/documents.ts';
+import { type AppliedFile, listVersions } from '../text/file-progress.ts';
+import { warnIfArchiveEnds } from './databases.ts';
+import { printDryRun } from './dry-run.ts';
+import { findFailures, listChanges, toViews, type Verdict } from './file-verdict.ts';
+import { type FileOptions, resolveDocuments } from './files.ts';
+import { followFile } from './follow-file.ts';
 import { suggestRestart } from './image.ts';
-import { withoutUnmountedClaims } from './interim-warnings.ts';
-import { fetchDatabase, fetchRequest } from './names.ts';
-import { createUpKey, planRemovals, removeObsolete } from './preview-removal.ts';
-import { type Change, finish } from './rollout.ts';
+import { withId } from './names.ts';
+import { listObsolete, removeObsolete } from './preview-removal.ts';
+import { checkFile, noteLeftovers, type Outgoing, sendFile, toOutgoing } from './send-file.ts';
 import { type SoakOptions, soak } from './soak.ts';
-import { undoChanges } from './undo.ts';
-import { timedOut, type WaitOptions } from './wait.ts';
+import { undoFile } from './undo.ts';
+import { withInterruptText } from './wait.ts';
 
-export type ApplyOptions = SoakOptions & {
-  readonly dryRun?: true;
-  readonly rollbackOnFailure?: true;
-  /** Set by `preview up`. See preview-removal.ts. */
-  readonly isWholePreview?: true;
-};
+export type ApplyOptions = SoakOptions &
+  FileOptions & {
+    readonly dryRun?: true;
+    readonly rollbackOnFailure?: true;
+    /** Set by `preview up`. See preview-removal.ts. */
+    readonly isWholePreview?: true;
+  };
 
-const READY_INTERVAL_MS = 1_000;
+/** For the last read before the command ends. A pipeline kills it soon after its signal. */
+const LAST_READ_MS = 3_000;
 const neededRoles = { deployment: routeRoles.putDeployment, database: routeRoles.createDatabase };
 
 /** Changes nothing. @throws Failure if the user's role doesn't allow `apply` for all documents */
@@ -46,108 +42,98 @@ export async function checkApply(session: Session, read: readonly Document[]): P
 }
 
 export async function apply(
-  given: Session,
+  session: Session,
   read: readonly Document[],
   options: ApplyOptions,
 ): Promise<void> {
-  const session = withoutUnmountedClaims(given, read);
-  const { out } = session;
   for (const { name, body } of read) session.warn(name, findPlaceholders(body));
   const documents = await resolveDocuments(session, read, neededRoles);
-  const removals = options.isWholePreview ? await planRemovals(session, documents) : [];
-  const dryRun = createDryRun(session, removals);
-  const showDryRun = async (document: Document) => {
-    const view = await dryRun(document);
-    if (document.kind === 'deployment')
-      rejectIfPaused(session, await fetchRequest(session, document.name), view);
-    return view;
-  };
-  if (options.dryRun) return out.printEach(tryEach(documents, withPlace(session, showDryRun)));
-  await checkFirst(session, documents, { ...options, mustCheck: removals.length > 0 }, dryRun);
-  await removeObsolete(session, removals, options);
-  await out.printEach(applyEach(session, documents, options));
+  const outgoing = await toOutgoing(session, documents, options);
+  for (const { kind, name, body } of documents) {
+    if (kind === 'database') await warnIfArchiveEnds(session, name, databaseBody(body));
+  }
+  if (options.dryRun) return printDryRun(session, documents, await checkFile(session, outgoing));
+  const obsolete = options.isWholePreview ? await listObsolete(session, documents) : [];
+  await removeObsolete(session, outgoing, obsolete, options);
+  await session.out.printEach(await release(session, outgoing, options));
 }
 
-async function* applyEach(session: Session, documents: readonly Document[], options: ApplyOptions) {
-  const isNeeded = documents.some(({ kind }) => kind === 'deployment');
-  const changes: Change[] = [];
+/** Each way out of here, including a signal, says what is on which version. */
+async function release(given: Session, outgoing: Outgoing, options: ApplyOptions): Promise<View[]> {
+  const sending = sendFile(given, outgoing, options);
+  using waiting = withInterruptText(given, () => describeInterruption(given, sending, options));
+  const { session } = waiting;
+  const accepted = await sending;
   try {
-    yield* changeDocuments(session, documents, 'applied', async (document) => {
-      if (document.kind === 'database') return applyDatabase(session, document, options, isNeeded);
-      const body = deploymentBody(document.body);
-      const key = options.isWholePreview && { idempotencyKey: createUpKey() };
-      const change = await session.api.putDeployment(document.name, body, {
-        ...session.risk,
-        ...key,
-      });
-      changes.push(change);
-      // The next documents may need the new schema.
-      const mustWait = change.request.spec.release !== undefined && document !== documents.at(-1);
-      if (options.wait || !mustWait) return finish(session, change, options);
-      return finish(session, change, { ...options, wait: true, until: 'applied' });
-    });
-    await soak(session, changes, options);
+    if (!options.wait) return toViews(session, accepted, options);
+    const followed = await followFile(session, accepted, options);
+    const { file } = followed;
+    const changes = listChanges(file);
+    const verdict =
+      (await findFailures(session, outgoing.documents, followed)) ??
+      (await soak(session, changes, options).then(() => null, toSoakVerdict.bind(null, session)));
+    if (verdict !== null) throw await conclude(session, file, verdict, options);
     suggestRestart(session, changes);
-  } catch (error) {
-    if (!options.rollbackOnFailure || !(error instanceof Failure)) throw error;
-    if (error.podCauses) throw await undoChanges(session, changes, error, options);
-    if (!Object.hasOwn(revisionCodes, error.code) || changes.length === 0) throw error;
-    // For example after a failed release, where a rollback would remove the version that works.
-    const note = `Nothing was rolled back, because its rollout never started.${changes.length > 1 ? ' The earlier documents stay applied.' : ''}`;
-    throw new Failure(error.code, error.message, { notes: [note, ...error.notes] });
+    return toViews(session, file, options);
+  } finally {
+    noteLeftovers(session, accepted.leftovers);
   }
 }
 
-/** @param isNeeded deployments follow, so it must be ready even with --no-wait */
-async function applyDatabase(
+function toSoakVerdict({ advice }: Session, error: unknown): Verdict {
+  const failure = toFailure(error, advice);
+  const objection = failure.podCauses === null ? 'the pods have not failed' : null;
+  return { failures: [failure], objection };
+}
+
+/** Rolls back if requested, and returns the error of the command. */
+async function conclude(
   session: Session,
-  document: Document,
-  given: WaitOptions,
-  isNeeded: boolean,
-) {
-  const { name, body } = document;
-  const options = { ...given, wait: given.wait || isNeeded };
-  await warnIfArchiveEnds(session, name, databaseBody(body));
-  const put = await session.api.putDatabase(name, databaseBody(body));
-  session.warn(name, put.warnings, 'database');
-  const operations: Schemas['DatabaseOperation'][] = [];
-  for (const each of put.operations) {
-    try {
-      operations.push(await finishOperation(session, each, options));
-    } catch (error) {
-      const isCorrected = put.operations.findLast(({ type }) => type === each.type) !== each;
-      const expected = each.status === 'deadline' ? 'change-failed' : 'superseded';
-      // It depended on a corrected operation, and the file no longer asks for it.
-      const fields = Object.keys(each.change);
-      const isDropped =
-        each.status === 'queued' && fields.length > 0 && !fields.some((field) => field in body);
-      if (!(error instanceof Failure && error.code === expected && (isCorrected || isDropped)))
-        throw error;
-    }
-  }
-  if (options.wait && (await waitUntilSettled(session, name, options)) === 'halted') {
-    if (isNeeded) throw new Failure('conflict', 'The database is halted. Resume it first.');
-    session.out.note(`warning: ${formatDocument(document)} is halted.`);
-  }
-  const steps = operations.map(({ type, status }) => `${type} ${status}`).join(', ');
-  const result = steps === '' ? ` ${put.changed ? 'updated' : 'unchanged'}` : `: ${steps}`;
-  const lines = [formatDocument(document) + result];
-  return { data: { ...put, operations }, names: [`database/${name}`], lines };
+  followed: AppliedFile,
+  verdict: Verdict,
+  options: ApplyOptions,
+): Promise<Failure> {
+  const { failures } = verdict;
+  const file = await readLast(session, followed);
+  const undone = options.rollbackOnFailure
+    ? await undoFile(session, file.value, verdict, options)
+    : null;
+  const last = undone?.hasChanged ? await readLast(session, file.value) : file;
+  const isClosed = failures.some(({ code }) => code === 'preview-closed');
+  const summary = isClosed
+    ? []
+    : [...(undone?.notes ?? []), ...listVersions(last.value, last.isCurrent)];
+  // After a rollback, the next steps and the number of ready pods are out of date.
+  const toNotes = (each: Failure) =>
+    undone?.hasChanged ? (each.podCauses ?? each.notes) : each.notes;
+  const explained = failures.map((each, position) => {
+    const notes = position === failures.length - 1 ? [...toNotes(each), ...summary] : toNotes(each);
+    return new Failure(each.code, each.message, { errors: each.errors, notes });
+  });
+  return required(combineFailures(explained), 'a failure');
 }
 
-/** An unchanged database may still not be ready. A degraded one counts as ready. */
-async function waitUntilSettled(session: Session, name: string, options: WaitOptions) {
-  const deadlineAtMs = performance.now() + options.timeout;
-  for (let reported = ''; performance.now() < deadlineAtMs; await sleep(READY_INTERVAL_MS)) {
-    const database = await fetchDatabase(session, name).catch((error: unknown) => {
-      if (toFailure(error, session.advice).exitCode === ExitCode.TryAgain) return null;
-      throw error;
-    });
-    const health = database?.healthStatus ?? 'unknown';
-    if (health === 'healthy' || health === 'degraded' || health === 'halted') return health;
-    if (health !== reported)
-      session.out.note(`Waiting for database ${formatIdentifier(name)} (${health})…`);
-    reported = health;
-  }
-  throw timedOut(session, { kind: 'database', name }, options);
+/** Falls back on the known state if the API doesn't respond in time. */
+async function readLast({ api }: Session, known: AppliedFile) {
+  const init = { ...withId(known.id), signal: AbortSignal.timeout(LAST_READ_MS) };
+  const latest = await bodyOf(api.GET('/api/v1/files/{id}', init)).catch(() => null);
+  return { value: latest ?? known, isCurrent: latest !== null };
+}
+
+async function describeInterruption(
+  session: Session,
+  sending: Promise<AppliedFile>,
+  { rollbackOnFailure }: ApplyOptions,
+): Promise<string> {
+  const accepted = await raceDeadline(
+    sending.catch(() => null),
+    LAST_READ_MS,
+    () => null,
+  );
+  if (accepted === null)
+    return 'Stopped before the API confirmed the file. Either all of it continues in the background, or nothing was changed. To find out, repeat this command.';
+  const { value, isCurrent } = await readLast(session, accepted);
+  const next = rollbackOnFailure ? 'follow it, and to roll it back if it fails' : 'follow it';
+  const text = `Stopped waiting. The whole file continues in the background. To ${next}, repeat this command.`;
+  return [text, ...listVersions(value, isCurrent)].join('\n  ');
 }

@@ -48,9 +48,16 @@ export async function finishOperation(
   if (last.status === 'done' && last.reason !== '') out.note(last.reason);
   if (last.status === 'done') return last;
   if (last.endedAt === null) throw timedOut(session, owner, options);
-  const text = `Operation ${type} on database ${formatIdentifier(name)} did not succeed (${last.status}): ${last.reason}`;
-  if (last.status === 'superseded') throw new Failure('superseded', text);
-  throw new Failure(toFailureCode(last), text, await readAdvice(session, owner, last.next));
+  throw await explainOperation(session, last);
+}
+
+/** The error for an operation that has finished without success. */
+export async function explainOperation(session: Session, operation: Operation): Promise<Failure> {
+  const { type, database: name, status, reason, next } = operation;
+  const text = `Operation ${type} on database ${formatIdentifier(name)} did not succeed (${status}): ${reason}`;
+  if (status === 'superseded') return new Failure('superseded', text);
+  const advice = await readAdvice(session, { kind: 'database', name }, next);
+  return new Failure(toFailureCode(operation), text, advice);
 }
 
 /** The error's code for an operation that has finished without success. */

@@ -1,7 +1,9 @@
-/** `delete -f`: deletes what the files describe, in the opposite order of `apply`. */
+/** `delete -f`: deletes the deployments of the files together, and then their databases. */
 import { bodyOf } from '@windlass/api-client';
-import { formatIdentifier, routeRoles } from '@windlass/base';
-import { Failure } from '../failure.ts';
+import { formatIdentifier, formatNames, mapConcurrently, routeRoles } from '@windlass/base';
+import { ExitCode } from '@windlass/errors';
+import { Failure, throwIfAny, toFailure } from '../failure.ts';
+import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { type Document, formatDocument } from '../text/documents.ts';
 import { commandLine } from '../text/next-steps.ts';
@@ -17,21 +19,17 @@ import {
   deleteDeployment,
   getDeletionRole,
 } from './deployments.ts';
-import { checkFirst } from './dry-run.ts';
-import {
-  changeDocuments,
-  type FileOptions,
-  readFiles,
-  resolveDocuments,
-  withPlace,
-} from './files.ts';
-import { withoutKeptClaims } from './interim-warnings.ts';
-import { fetchDatabase, fetchRequest } from './names.ts';
-import { mayHaveKeptData, noteVolumeClaims } from './volume-claims.ts';
-import { confirm } from './wait.ts';
+import { type FileOptions, readFiles, resolveDocuments, tryEach, withPlace } from './files.ts';
+import { sharesClaim, withoutKeptClaims } from './kept-claims.ts';
+import { fetchDatabase, fetchRequest, REQUESTS_AT_ONCE_MAX } from './names.ts';
+import { type Claim, mayHaveKeptData, noteVolumeClaims } from './volume-claims.ts';
+import { confirm, withInterruptText } from './wait.ts';
 
 /** What happens to a document. The notes say what stays. */
 type Step = { readonly document: Document; readonly deletes: boolean; readonly notes: string[] };
+
+/** Far below the API's limit on waits. */
+const DELETIONS_AT_ONCE_MAX = 50;
 
 export async function deleteAll(
   session: Session,
@@ -42,11 +40,13 @@ export async function deleteAll(
     database: routeRoles.deleteDatabase,
     deployment: getDeletionRole(session, options.deleteData),
   });
-  const steps: Step[] = [];
   const plan = withPlace(session, (each) => planDeletion(session, each, options));
-  for (const each of documents.toReversed()) steps.push(await plan(each));
-  const found = steps.flatMap(({ document, deletes }) => (deletes ? document : []));
-  await checkFirst(session, found, options, (each) => dryRunDeletion(session, each));
+  const steps = await tryEach(documents.toReversed(), REQUESTS_AT_ONCE_MAX, plan);
+  const deleted = steps.flatMap(({ document, deletes }) => (deletes ? document : []));
+  const found = deleted.toSorted(
+    (left, right) => Number(left.kind === 'database') - Number(right.kind === 'database'),
+  );
+  await checkFirst(session, found, options);
   const databases = found.filter(({ kind }) => kind === 'database');
   const deployments = documents.flatMap(({ kind, name }) => (kind === 'deployment' ? name : []));
   for (const { name } of databases) {
@@ -57,16 +57,88 @@ export async function deleteAll(
   const data = options.deleteData ? ', and the data permanently' : ', and keep the data';
   const action = `delete ${found.map(formatDocument).join(', ')}${databases.length > 0 || options.deleteData ? data : ''}`;
   if (found.length > 0) await confirm(session, action, options.yes);
-  // Even with --no-wait, a deployment whose deletion fails must keep its database.
-  const wait = options.wait || databases.length > 0;
-  const deleteDocument = ({ kind, name }: Document) => {
-    if (kind === 'database') return deleteDatabase(session, name, options);
-    const later = deployments.slice(0, deployments.indexOf(name));
-    const quiet = withoutKeptClaims(session, claims.get(name) ?? [], later);
-    return deleteDeployment(quiet, name, { ...options, wait });
-  };
-  await session.out.printEach(changeDocuments(session, found, 'deleted', deleteDocument));
+  await session.out.printEach(deleteDocuments(session, found, claims, options));
   for (const note of steps.flatMap(({ notes }) => notes)) session.out.note(note);
+}
+
+/** A failure ends it after the deletions that have started, and names those that are left. */
+async function* deleteDocuments(
+  given: Session,
+  documents: readonly Document[],
+  claims: ReadonlyMap<string, readonly Claim[]>,
+  options: DeleteOptions,
+): AsyncIterable<View> {
+  const left = new Set(documents);
+  const listLeft = () => formatNames([...left].map(formatDocument));
+  using waiting = withInterruptText(
+    given,
+    async () => `Stopped waiting. Not deleted yet: ${listLeft()}. To finish, repeat this command.`,
+  );
+  const { session } = waiting;
+  const groups = groupDeletions(documents, claims);
+  for (const [position, group] of groups.entries()) {
+    const later = groups.slice(position + 1).flat();
+    // Even with --no-wait, a deployment whose deletion fails must keep its database.
+    const wait = options.wait || later.some(({ kind }) => kind === 'database');
+    const deleteOne = withPlace(session, async (document) => {
+      const { kind, name } = document;
+      const quiet = withoutKeptClaims(
+        session,
+        claims.get(name) ?? [],
+        later.map((each) => each.name),
+      );
+      const view = await (kind === 'database'
+        ? deleteDatabase(session, name, options)
+        : deleteDeployment(quiet, name, { ...options, wait }));
+      left.delete(document);
+      return view;
+    });
+    const results = await mapConcurrently(group, DELETIONS_AT_ONCE_MAX, (each) =>
+      deleteOne(each).catch((error: unknown) => toFailure(error, session.advice)),
+    );
+    for (const each of results) if (!(each instanceof Failure)) yield each;
+    const failures = results.filter((each) => each instanceof Failure);
+    if (failures.length > 0 && later.length > 0)
+      session.out.note(`Not deleted: ${formatNames(later.map(formatDocument))}.`);
+    throwIfAny(failures);
+  }
+}
+
+/** The groups take turns. So do the users of a shared claim, because only the last one deletes it. */
+function groupDeletions(
+  documents: readonly Document[],
+  claims: ReadonlyMap<string, readonly Claim[]>,
+): Document[][] {
+  const deployments = documents.filter(({ kind }) => kind === 'deployment');
+  const sharing = deployments.filter(({ name }) => {
+    const others = deployments.map((each) => each.name).filter((each) => each !== name);
+    return sharesClaim(claims.get(name) ?? [], others);
+  });
+  const independent = deployments.filter((each) => !sharing.includes(each));
+  const databases = documents.filter(({ kind }) => kind === 'database');
+  return [independent, ...sharing.map((each) => [each]), databases];
+}
+
+/** Finds the problems of all documents before the first one is deleted. */
+async function checkFirst(
+  session: Session,
+  documents: readonly Document[],
+  { wait }: DeleteOptions,
+) {
+  try {
+    await tryEach(
+      documents,
+      REQUESTS_AT_ONCE_MAX,
+      withPlace(session, (each) => dryRunDeletion(session, each)),
+    );
+  } catch (error) {
+    if (!(error instanceof Failure) || error.exitCode !== ExitCode.TryAgain) throw error;
+    // Dry runs need the cluster, but deletions are accepted without it.
+    if (documents.length === 1) return;
+    const notes = ['Nothing was changed. To continue without checking the files, add --no-wait.'];
+    if (wait) throw new Failure(error.code, error.message, { notes });
+    session.out.note(`warning: The files were not checked first. ${error.message}`);
+  }
 }
 
 /** @throws Failure if a database is protected, so that its deployments stay too */
@@ -115,5 +187,7 @@ async function dryRunDeletion(session: Session, { kind, name }: Document) {
   if (kind === 'database') return;
   const params = { path: { id: name }, query: { dryRun: 'server' } } as const;
   const dryRun = await bodyOf(session.api.DELETE('/api/v1/deployments/{id}', { params }));
-  if ('valid' in dryRun) assertValid(session, dryRun);
+  // With `rbac.dryRun: false`, the cluster denies the API what it allows the workers.
+  const problems = 'valid' in dryRun ? dryRun.problems : [];
+  assertValid(session, { problems: problems.filter(({ code }) => code !== 'permission-missing') });
 }

@@ -229,11 +229,20 @@ export async function adopt(session: Session, text: string, options: AdoptOption
 
 /** @throws Failure if the API would reject the change */
 export function assertValid(
-  { endpoint }: Session,
+  session: Session,
   { problems }: Pick<Schemas['DatabaseDryRun'], 'problems'>,
 ): void {
+  const rejection = toRejection(session, problems);
+  if (rejection !== null) throw rejection;
+}
+
+/** Null if there are no problems. */
+export function toRejection(
+  { endpoint }: Session,
+  problems: Readonly<Schemas['DatabaseDryRun']['problems']>,
+): Failure | null {
   const [first] = problems;
-  if (first === undefined) return;
+  if (first === undefined) return null;
   const errors = problems.map(({ code, field, message }) => ({
     field: code === 'unsafe-change' ? '' : (field ?? ''),
     message,
@@ -243,7 +252,7 @@ export function assertValid(
     endpoint,
   );
   const firstCode = first.operation === undefined ? first.code : fromOperationCode(first.code);
-  throw new Failure(firstCode, 'The change would be rejected.', { errors, notes });
+  return new Failure(firstCode, 'The change would be rejected.', { errors, notes });
 }
 
 function formatBriefly(value: unknown): string | null {
@@ -274,18 +283,12 @@ export function dryRunView(
   };
 }
 
-/**
- * For `--dry-run`. The real command saves the change, but fails because no pod runs it.
- *
- * @param request null for a new deployment
- */
-export function rejectIfPaused({ endpoint }: Session, request: Request | null, view: View): void {
-  if (request?.spec.paused !== true) return;
-  const name = request.identifier;
+/** For `--dry-run`. The real command saves the change, but fails because no pod runs it. */
+export function describePause({ endpoint }: Session, name: string, view: View): Failure {
   const text = `The change would be saved but not verified, because deployment ${formatIdentifier(name)} is paused.`;
   const next = `next: ${commandLine(endpoint, 'resume', { name })}`;
   const changes = view.lines.map((line) => (typeof line === 'string' ? line : line.text));
-  throw new Failure('conflict', text, { notes: [...changes, next] });
+  return new Failure('conflict', text, { notes: [...changes, next] });
 }
 
 export async function replay(

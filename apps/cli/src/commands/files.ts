@@ -1,23 +1,24 @@
 /** Reads the files of `apply` and `delete -f`, and finds what their documents refer to. */
 import { lstat, readdir, realpath } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { formatNames, isUuid, shortName, splitIdentifier, type TeamRole } from '@windlass/base';
+import { isUuid, mapConcurrently, shortName, splitIdentifier, type TeamRole } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure, getRootMessage, throwIfAny, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
-import {
-  type Document,
-  formatDocument,
-  orderDocuments,
-  parseDocuments,
-} from '../text/documents.ts';
+import { assertUnique, type Document, listNameKeys, parseDocuments } from '../text/documents.ts';
 import { suggestFields } from '../text/mistakes.ts';
-import { listActiveJobs, omitBackups, suspendJobs } from '../text/preview-documents.ts';
+import { omitRestore } from '../text/preview-documents.ts';
 import { readContents } from './file-contents.ts';
 import { type FileRoot, resolveInRoot } from './file-root.ts';
 import { findWorkTree } from './git.ts';
 import { formatFile, readText } from './input.ts';
-import { assertNamespace, inNamespace, parseName, resolveName } from './names.ts';
+import {
+  assertNamespace,
+  inNamespace,
+  parseName,
+  REQUESTS_AT_ONCE_MAX,
+  resolveName,
+} from './names.ts';
 
 export type FileOptions = {
   readonly file: readonly string[];
@@ -28,10 +29,12 @@ export type FileOptions = {
 };
 
 /** Standard input, and the shell's `<(command)`. */
-const PIPE = /^(?:-|\/dev\/stdin|\/(?:dev|proc\/\w+)\/fd\/\d+)$/;
+export function isPipe(file: string): boolean {
+  return /^(?:-|\/dev\/stdin|\/(?:dev|proc\/\w+)\/fd\/\d+)$/.test(file);
+}
 
 /**
- * In a preview, `${HOST}` is its host, databases have no backups, and cron jobs are suspended.
+ * In a preview, `${HOST}` is its host, and databases start empty. The API makes the other changes.
  *
  * @param command a deletion doesn't need the contents of `files`
  * @param texts a cache by file name, for a caller that parses the files twice
@@ -51,40 +54,33 @@ export async function readFiles(
   const root = { ...options, env: session.io.env };
   const files = (await Promise.all(options.file.map(listFiles))).flat();
   const readFile = async (file: string) => {
-    const isPipe = PIPE.test(file);
-    if (!isPipe) await checkLinks(file, root);
+    if (!isPipe(file)) await checkLinks(file, root);
     const isFirstRead = !texts.has(file);
     const text = texts.get(file) ?? (await readText(session, file));
     texts.set(file, text);
-    const found = parseDocuments(formatFile(file), text, getValue);
+    const origin = { file, nameKeys: listNameKeys(text) };
+    const found = parseDocuments(formatFile(file), text, getValue).map((each) => ({
+      ...each,
+      ...origin,
+    }));
     if (isFirstRead && found.length === 0 && files.length > 1)
       session.out.note(`warning: ${formatFile(file)} contains no documents.`);
     if (command === 'delete') return found;
-    const directory = isPipe ? '.' : dirname(file);
-    return Array.fromAsync(tryEach(found, (each) => readContents(each, directory, root)));
+    const directory = isPipe(file) ? '.' : dirname(file);
+    return tryEach(found, 1, (each) => readContents(each, directory, root));
   };
-  const read = (await Array.fromAsync(tryEach(files, readFile))).flat();
+  const read = (await tryEach(files, 1, readFile)).flat();
   const errors = [...unused].map((key) => ({
     field: `--set ${key}`,
     message: `is not used: no value in ${files.join(', ')} contains \${${key}}`,
   }));
   if (errors.length > 0) throw new Failure('usage', 'Nothing was changed.', { errors });
   if (session.preview === null || command === 'delete') return read;
-  return adaptToPreview(session, read, options);
-}
-
-function adaptToPreview({ out }: Session, read: readonly Document[], { runJobs }: FileOptions) {
-  const documents = read.map(omitBackups);
-  const jobs = documents.flatMap(listActiveJobs);
-  if (runJobs || jobs.length === 0) return documents;
-  out.note(
-    `Cron jobs are suspended in a preview: ${formatNames(jobs)}. To run them on their schedule, use preview up with --run-jobs.`,
-  );
-  return documents.map(suspendJobs);
+  return read.map(omitRestore);
 }
 
 /** As in kubectl, a directory expands to its YAML and JSON files. */
-async function listFiles(path: string): Promise<readonly string[]> {
+export async function listFiles(path: string): Promise<readonly string[]> {
   const names = path === '-' ? null : await readdir(path).catch(() => null);
   if (names === null) return [path];
   return names
@@ -109,7 +105,7 @@ async function checkLinks(file: string, root: FileRoot): Promise<void> {
 }
 
 /**
- * Replaces the names with identifiers, and puts the documents in the order of `apply`.
+ * Replaces the names with identifiers.
  *
  * @throws Failure if the user lacks the role `needed` for any of them
  */
@@ -125,7 +121,9 @@ export async function resolveDocuments(
     const isPlain = namespace !== null && !name.includes('.');
     return { ...each, name, body: isPlain ? { namespace, ...each.body } : each.body };
   };
-  return orderDocuments(await Array.fromAsync(tryEach(documents, withPlace(session, resolve))));
+  const resolved = await tryEach(documents, REQUESTS_AT_ONCE_MAX, withPlace(session, resolve));
+  assertUnique(resolved);
+  return resolved;
 }
 
 async function resolveDocument(session: Session, document: Document, needed: TeamRole) {
@@ -146,7 +144,7 @@ async function resolveDocument(session: Session, document: Document, needed: Tea
 }
 
 /** The namespace in the document's name or field. @throws Failure if the two differ */
-export function findNamespace({ name, body }: Document): string | null {
+function findNamespace({ name, body }: Document): string | null {
   const inName = splitIdentifier(name).namespace;
   const inField = body['namespace'];
   if (typeof inField !== 'string') return inName;
@@ -163,44 +161,26 @@ function assertChosenNamespace(session: Session, namespace: string): void {
   throw new Failure('usage', `${mismatch} Remove it from the file, or choose it with -n.`);
 }
 
-/** Changes one document after the other. The first error ends it, and names those that are left. */
-export async function* changeDocuments<Result>(
-  session: Session,
-  documents: readonly Document[],
-  verb: 'applied' | 'deleted',
-  action: (document: Document) => Promise<Result>,
-): AsyncIterable<Result> {
-  for (const [index, each] of documents.entries()) {
-    try {
-      yield await withPlace(session, action)(each);
-    } catch (error) {
-      const rest = documents.slice(index + 1);
-      if (!(error instanceof Failure) || rest.length === 0) throw error;
-      const { code, message, errors, notes, podCauses, externalCause } = error;
-      const note = `Not ${verb}: ${rest.map(formatDocument).join(', ')}.`;
-      const details = { notes: [...notes, note], podCauses: podCauses && [...podCauses, note] };
-      throw new Failure(code, message, { errors, externalCause, ...details });
-    }
-  }
-}
-
-/** For actions that change nothing: continues after a rejection, and throws all at the end. */
-export async function* tryEach<In, Out>(
+/** Continues after a rejection, and throws all of them at the end, in the order of the items. */
+export async function tryEach<In, Out>(
   items: readonly In[],
+  concurrency: number,
   action: (item: In) => Promise<Out>,
-): AsyncGenerator<Out> {
-  const failures: Failure[] = [];
-  for (const each of items) {
+): Promise<Out[]> {
+  let hasStopped = false;
+  const results = await mapConcurrently(items, concurrency, async (item) => {
     try {
-      yield await action(each);
+      return hasStopped ? null : { value: await action(item) };
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
-      failures.push(error);
+      if (hasStopped) return null;
       // The others would fail in the same way.
-      if (error.exitCode === ExitCode.TryAgain || /^un(auth|expected)/.test(error.code)) break;
+      hasStopped = error.exitCode === ExitCode.TryAgain || /^un(auth|expected)/.test(error.code);
+      return error;
     }
-  }
-  throwIfAny(failures);
+  });
+  throwIfAny(results.filter((each) => each instanceof Failure));
+  return results.flatMap((each) => (each === null || each instanceof Failure ? [] : [each.value]));
 }
 
 export function withPlace<Out>(
@@ -209,9 +189,14 @@ export function withPlace<Out>(
 ): (each: Document) => Promise<Out> {
   return (each: Document) =>
     action(each).catch((error: unknown) => {
-      const failure = addHints(toFailure(error, advice), each);
-      throw failure.at(`${each.location} (${each.kind} ${shortName(each.name)})`);
+      throw locate(toFailure(error, advice), each);
     });
+}
+
+/** Says which document a failure is about. */
+export function locate(failure: Failure, document: Document): Failure {
+  const { location, kind, name } = document;
+  return addHints(failure, document).at(`${location} (${kind} ${shortName(name)})`);
 }
 
 /** The API only says what a field must be, and not how to write it, or that it has a `${KEY}`. */

@@ -1,8 +1,8 @@
-/** Asks Git which files it ignores. The repository may be hostile, for example if it came in an archive. */
+/** Asks Git for a repository's name, and which files it ignores. The repository may be hostile, for example if it came in an archive. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { devNull } from 'node:os';
-import { dirname, join, relative, sep } from 'node:path';
+import { basename, dirname, join, relative, sep } from 'node:path';
 import { fail, ok, type Result } from '@windlass/base';
 import type { Io } from '../io.ts';
 
@@ -37,6 +37,15 @@ export function checkIgnored(
   const listed = output.value.normalize().split('\0');
   const isListed = [name, `${name}/`].some((each) => listed.includes(each.normalize()));
   return ok(!isListed);
+}
+
+/** The last part of its origin's URL, which all clones share. Without an origin, its folder's name. */
+export function findRepositoryName(workTree: string, env: Io['env']): string {
+  // With --file, it also works in a pipeline's checkout that belongs to another user.
+  const config = existsSync(join(workTree, '.git', 'config')) ? ['--file', '.git/config'] : [];
+  const url = runGit(workTree, ['config', ...config, '--get', 'remote.origin.url'], env);
+  const name = url.ok ? /([^/\\:]+?)(?:\/?\.git)?\/*$/.exec(url.value.trim())?.[1] : undefined;
+  return name ?? basename(workTree);
 }
 
 function runGit(workTree: string, args: readonly string[], env: Io['env']): Result<string, string> {

@@ -8,6 +8,9 @@ import type { Session } from '../session.ts';
 /** `name` is the identifier. */
 export type Owner = { readonly kind: 'deployment' | 'database'; readonly name: string };
 
+/** For a command with many names. The API would queue further reads of one user. */
+export const REQUESTS_AT_ONCE_MAX = 8;
+
 const shortKinds: Readonly<Record<string, string>> = { db: 'database', deploy: 'deployment' };
 
 export function splitName(text: string): { readonly kind: string | null; readonly name: string } {

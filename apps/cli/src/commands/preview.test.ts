@@ -6,7 +6,7 @@ import { ExecChannel, encodeMessage } from '../channels.ts';
 import { runWindlass } from '../testing/run.ts';
 import { request, type StubResponse, standIn } from '../testing/stand-in.ts';
 import { parseDocuments } from '../text/documents.ts';
-import { addRestore, omitBackups } from '../text/preview-documents.ts';
+import { addRestore, omitRestore } from '../text/preview-documents.ts';
 
 const web = '{deployment: web, image: a}';
 const orders = '{database: orders, engine: postgres}';
@@ -43,14 +43,14 @@ it.each([
   expect(calls.filter(({ method }) => method !== 'GET')).toEqual([]);
 });
 
-it("replaces production's backups with --restore", () => {
-  const fields = 'backupSchedule: "0 3 * * *", verifyEveryDays: 7, restore: {database: old}';
+it("replaces production's restore with --restore", () => {
+  const fields = 'restore: {database: old}';
   const file = `items: [{database: a, ${fields}}, {database: b, ${fields}}, {deployment: a}]`;
   const restore = { store: 'seed', archive: 'x' };
   const bodies = parseDocuments('file', file).map(
-    (each) => addRestore(omitBackups(each), new Map([['a', restore]])).body,
+    (each) => addRestore(omitRestore(each), new Map([['a', restore]])).body,
   );
-  expect(bodies).toEqual([{ backupSchedule: null, restore }, { backupSchedule: null }, {}]);
+  expect(bodies).toEqual([{ restore }, {}, {}]);
 });
 
 it("doesn't guess between pools", async () => {

@@ -20,7 +20,7 @@ import {
   selectPreview,
 } from '../previews.ts';
 import { type Session, withPreview } from '../session.ts';
-import { orderDocuments } from '../text/documents.ts';
+import { assertUnique } from '../text/documents.ts';
 import { commandLine } from '../text/next-steps.ts';
 import {
   addRestore,
@@ -114,7 +114,8 @@ async function readInput(session: Session, options: UpOptions): Promise<Input> {
   if (allFiles.filter((file) => file === '-').length > 1)
     throw new Failure('usage', 'Only one --file or --secret can be read from stdin.');
   const texts = new Map<string, string>();
-  const documents = orderDocuments(await readFiles(session, options, 'apply', texts));
+  const documents = await readFiles(session, options, 'apply', texts);
+  assertUnique(documents);
   assertNoNamespaces(documents);
   assertRestorable(documents, restores);
   const secrets = new Map<string, SecretValues>();

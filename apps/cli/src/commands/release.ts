@@ -22,13 +22,32 @@ const LOG_GRACE_MS = 15_000;
 /** Only the newest revisions can be open, so the first page is usually enough. */
 const REVISIONS_PER_PAGE = 5;
 
-/** Prints the logs on stderr until `waiting` has settled. A problem with a log never fails it. */
+export type ReleaseLog = {
+  /** Call it once the change has a result. Resolves when the rest of the log is printed. */
+  readonly finish: () => Promise<void>;
+  readonly stop: () => void;
+};
+
+/** Prints the logs on stderr until `waiting` has settled. */
 export async function withReleaseCommandLog(
   session: Session,
   change: Change,
   waiting: Promise<WaitedRequest>,
 ): Promise<WaitedRequest> {
-  if (change.request.spec.release === undefined) return waiting;
+  const log = followReleaseLog(session, change);
+  try {
+    const result = await waiting;
+    if (result.waited.outcome !== 'timeout') await log.finish();
+    return result;
+  } finally {
+    log.stop();
+  }
+}
+
+/** Does nothing for a spec without a release. A problem with a log never fails the command. */
+export function followReleaseLog(session: Session, change: Change): ReleaseLog {
+  if (change.request.spec.release === undefined)
+    return { finish: async () => undefined, stop: () => undefined };
   const waitEnded = new AbortController();
   const stopped = new AbortController();
   const signals = { waitEnded: waitEnded.signal, stopped: stopped.signal };
@@ -37,16 +56,16 @@ export async function withReleaseCommandLog(
     const { message } = toFailure(error, session.advice);
     session.out.note(`warning: The log of the release is unavailable. ${message}`);
   });
-  try {
-    const result = await waiting;
-    waitEnded.abort();
-    if (result.waited.outcome !== 'timeout')
+  return {
+    finish: async () => {
+      waitEnded.abort();
       await Promise.race([following, pause(LOG_GRACE_MS, stopped.signal)]);
-    return result;
-  } finally {
-    waitEnded.abort();
-    stopped.abort();
-  }
+    },
+    stop: () => {
+      waitEnded.abort();
+      stopped.abort();
+    },
+  };
 }
 
 /** Prints each release once: those that the change is queued behind, and then its own. */

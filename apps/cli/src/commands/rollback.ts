@@ -6,7 +6,7 @@ import { formatIdentifier, routeRoles } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { commandLine } from '../text/next-steps.ts';
-import { assertValid, dryRunView, rejectIfPaused, report } from './deployments.ts';
+import { assertValid, describePause, dryRunView, report } from './deployments.ts';
 import { findRevision } from './find-revision.ts';
 import { defined, fetchRequest, resolveName } from './names.ts';
 import { printDataWarning } from './release.ts';
@@ -71,7 +71,8 @@ async function showDryRun(
     const current = await findRevision(session.api, id, ({ status }) => status !== 'FAILURE');
     if (current !== null) warnOfSameSpec(session, current);
   }
-  rejectIfPaused(session, await fetchRequest(session, id), view);
+  const request = await fetchRequest(session, id);
+  if (request?.spec.paused) throw describePause(session, id, view);
   session.out.print(view);
 }
 

@@ -15,7 +15,6 @@ import { readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait
 
 type Request = Schemas['DeploymentRequest'];
 export type Change = { readonly request: Request; readonly changed: boolean };
-type FinishOptions = WaitOptions & { readonly until?: 'applied' };
 type Until = 'applied' | 'rollout';
 
 /** Lines of a failed container's log to show. Enough for most stack traces. */
@@ -41,23 +40,31 @@ const verbs: Readonly<Record<Request['operation'], string>> = {
 export async function finish(
   anywhere: Session,
   change: Change,
-  options: FinishOptions,
+  options: WaitOptions,
 ): Promise<View> {
   const { request, changed } = change;
-  if (!options.wait) {
-    const state = changed ? 'accepted as revision' : 'unchanged: revision';
-    return toView(change, request, `${state} ${request.revision}`);
-  }
+  if (!options.wait) return toAcceptedView(change);
   const session = inNamespace(anywhere, request.namespace);
   const timeout = chooseTimeoutMs(request, options);
-  const last = await waitForChange(session, change, options.until ?? chooseUntil(change), timeout);
+  const last = await waitForChange(session, change, chooseUntil(change), timeout);
   const { outcome, warnings } = last.waited;
   if (changed || request.status === 'CREATED') session.warn(request.identifier, warnings);
   if (outcome === 'timeout' || outcome === 'interrupted')
     throw timedOut(session, toOwner(request), { ...options, timeout });
   await throwIfFailed(session, change, last);
-  if (outcome !== 'healthy' && last.waited.health === 'Degraded')
-    session.out.note(`warning: ${last.waited.message}.`);
+  return toResultView(session, change, last);
+}
+
+export function toAcceptedView(change: Change): View {
+  const { request, changed } = change;
+  const state = changed ? 'accepted as revision' : 'unchanged: revision';
+  return toView(change, request, `${state} ${request.revision}`);
+}
+
+/** For a wait that has succeeded. */
+export function toResultView(session: Session, change: Change, last: WaitedRequest): View {
+  const { outcome, health, message } = last.waited;
+  if (outcome !== 'healthy' && health === 'Degraded') session.out.note(`warning: ${message}.`);
   return toView(change, last, describeResult(session, change, last));
 }
 
@@ -81,7 +88,7 @@ function chooseUntil({ request: { operation }, changed }: Change): Until {
 }
 
 /** Unless the user has set --timeout, it is extended by the time that the release may take. */
-function chooseTimeoutMs({ spec: { release } }: Request, options: WaitOptions): number {
+export function chooseTimeoutMs({ spec: { release } }: Request, options: WaitOptions): number {
   if (options.isTimeoutSet || release === undefined) return options.timeout;
   return options.timeout + (release.timeoutSeconds ?? RELEASE_SECONDS_DEFAULT) * 1_000;
 }
@@ -118,7 +125,7 @@ async function readProgress(
 }
 
 /** @throws Failure if the wait has ended, but the user didn't get what they asked for */
-async function throwIfFailed(
+export async function throwIfFailed(
   session: Session,
   { request, changed }: Change,
   last: WaitedRequest,
@@ -148,7 +155,7 @@ async function throwIfFailed(
 }
 
 /** @throws Failure if the deployment is paused, so that the change can't take effect */
-function describeResult(
+export function describeResult(
   { endpoint }: Session,
   { request, changed }: Change,
   last: WaitedRequest,

@@ -1,93 +1,199 @@
-/** `apply --rollback-on-failure`: returns the deployments that it has changed to their revisions. */
+/** `apply --rollback-on-failure`: returns the deployments of a file to their earlier revisions. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
-import { Failure, toFailure } from '../failure.ts';
+import { formatIdentifier, mapConcurrently } from '@windlass/base';
+import { Failure, isProblem, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
+import { type AppliedFile, type FileDeployment, isDeployment } from '../text/file-progress.ts';
+import type { Verdict } from './file-verdict.ts';
 import { findRevision } from './find-revision.ts';
 import { withId } from './names.ts';
 import { printDataWarning } from './release.ts';
-import { type Change, finish } from './rollout.ts';
+import { chooseTimeoutMs, finish } from './rollout.ts';
 import type { WaitOptions } from './wait.ts';
 
 type Request = Schemas['DeploymentRequest'];
 
-/** Returns the failure, with the result of each rollback instead of its next steps. */
-export async function undoChanges(
+/** Its rollback, or else the end of a sentence about why it has none. */
+type Attempt = { readonly document: FileDeployment } & (
+  | { readonly request: Request }
+  | { readonly result: string }
+);
+
+export type Undone = { readonly hasChanged: boolean; readonly notes: readonly string[] };
+
+/** Far below the API's limit on waits. */
+const AT_ONCE_MAX = 50;
+
+export async function undoFile(
   session: Session,
-  changes: readonly Change[],
-  failure: Failure,
+  file: AppliedFile,
+  { objection }: Verdict,
   options: WaitOptions,
-): Promise<Failure> {
-  const requests = changes.flatMap(({ request, changed }) => (changed ? request : []));
-  const objection = findObjection(requests, failure);
-  if (objection !== null) {
-    const notes = [...failure.notes, `Nothing was rolled back: ${objection}.`];
-    return new Failure(failure.code, failure.message, { notes });
+): Promise<Undone> {
+  const deployments = file.documents.filter(isDeployment);
+  const targets = deployments.filter(needsRollback);
+  if (objection !== null || targets.length === 0) {
+    const reason = objection ?? explainNoTarget(deployments);
+    return { hasChanged: false, notes: [`Nothing was rolled back: ${reason}.`] };
   }
-  session.out.note('A rollout has failed. Rolling back…');
-  // Together, so that one that hangs doesn't delay the others.
-  const results = await Promise.all(
-    requests.map(async (request) => {
-      const result = await undo(session, request, options).catch(
-        (error: unknown) => `could not be rolled back: ${toFailure(error, session.advice).message}`,
-      );
-      return `Deployment ${formatIdentifier(request.identifier)} ${result}`;
-    }),
+  session.out.note('The file has failed. Rolling back…');
+  // All start before any is awaited, because one may only become healthy together with another.
+  const attempts = await mapConcurrently(targets, AT_ONCE_MAX, (each) =>
+    tryToStart(session, each, options),
   );
-  // The next steps and the number of ready pods are out of date.
-  const causes = failure.podCauses ?? failure.notes;
-  return new Failure(failure.code, failure.message, { notes: [...causes, ...results] });
+  const results = await mapConcurrently(attempts, AT_ONCE_MAX, (each) =>
+    tryToFinish(session, each, options),
+  );
+  // A deployment can only take back its host once the other one has returned it.
+  for (const [position, attempt] of attempts.entries()) {
+    if (!('result' in attempt) || attempt.result !== ADDRESS_TAKEN) continue;
+    results[position] = await tryToFinish(
+      session,
+      await tryToStart(session, attempt.document, options),
+      options,
+    );
+  }
+  const kept = deployments.filter(
+    ({ changed, versions }) => changed && versions.earlierRevision === null,
+  );
+  return {
+    hasChanged: true,
+    notes: [...results, ...kept.map((each) => toSentence(each, explainKept(each)))],
+  };
 }
 
-/** Why all deployments keep their version. Rolling back only the others would mix two versions. */
-function findObjection(requests: readonly Request[], { externalCause }: Failure): string | null {
-  const isAllNew = requests.every(({ operation }) => operation === 'CREATE');
-  if (isAllNew) return 'no existing deployment was changed';
-  if (externalCause === undefined) return null;
-  return `the pods fail because of a ${externalCause}, so a rollback is unlikely to help`;
+const ADDRESS_TAKEN = 'could not be rolled back: another deployment has its earlier host.';
+
+/** A revision that has failed has changed nothing, unless a worker has given up halfway. */
+function needsRollback({ state, versions, result }: FileDeployment): boolean {
+  const { earlierRevision, appliedRevision } = versions;
+  const isUntouched =
+    state === 'failed' && appliedRevision === earlierRevision && !result.deadLettered;
+  return earlierRevision !== null && !isUntouched;
 }
 
-async function undo(session: Session, own: Request, options: WaitOptions): Promise<string> {
+function explainNoTarget(deployments: readonly FileDeployment[]): string {
+  if (deployments.some(({ changed, versions }) => changed && versions.isInLaterFile))
+    return 'a later file has its deployments';
+  const hasStayed = deployments.some(({ versions }) => versions.earlierRevision !== null);
+  return hasStayed ? 'no rollout has started' : 'no existing deployment was changed';
+}
+
+function explainKept({ versions }: FileDeployment): string {
+  return `is ${versions.isInLaterFile ? 'in a later file' : 'new'}, and was left as it is.`;
+}
+
+function toSentence({ name }: FileDeployment, result: string): string {
+  return `Deployment ${formatIdentifier(name)} ${result}`;
+}
+
+async function tryToStart(
+  session: Session,
+  document: FileDeployment,
+  options: WaitOptions,
+): Promise<Attempt> {
+  try {
+    return { document, request: await startRollback(session, document, options) };
+  } catch (error) {
+    const isTaken =
+      isProblem(error, 'conflict') &&
+      error.errors.some(({ field }) => field.startsWith('ingress.'));
+    return { document, result: isTaken ? ADDRESS_TAKEN : describeError(session, error) };
+  }
+}
+
+async function tryToFinish(
+  session: Session,
+  attempt: Attempt,
+  options: WaitOptions,
+): Promise<string> {
+  const { document } = attempt;
+  if ('result' in attempt) return toSentence(document, attempt.result);
+  const result = await finish(session, { request: attempt.request, changed: true }, options).then(
+    () => `was rolled back to revision ${document.versions.earlierRevision}.`,
+    (error: unknown) => describeError(session, error),
+  );
+  return toSentence(document, result);
+}
+
+function describeError({ advice }: Session, error: unknown): string {
+  return `could not be rolled back: ${toFailure(error, advice).message}`;
+}
+
+async function startRollback(
+  session: Session,
+  document: FileDeployment,
+  options: WaitOptions,
+): Promise<Request> {
   const { api } = session;
-  const target = own.operation === 'CREATE' ? null : await findEarlierRevision(session, own);
-  if (target === null) return 'is new, and was left as it is.';
-  const body = { revision: target.revision };
-  let params = await requireLatest(session, own);
+  const { result: own, state, versions } = document;
+  // The rollback would stop a migration halfway.
+  if (state === 'applying' && own.spec.release !== undefined) {
+    const deadlineMs = chooseTimeoutMs(own, options);
+    await api.waitForRequest(own.id, { until: 'applied', deadlineMs, revision: versions.revision });
+  }
+  const target = await findRevision(
+    api,
+    own.identifier,
+    (each) => each.revision === versions.earlierRevision,
+  );
+  if (target === null)
+    throw new Failure('not-found', `Revision ${versions.earlierRevision} is no longer kept.`);
   // The user has asked in advance to go back, and so also to the earlier database.
-  const back = { params: { ...params, query: { acceptRisk: 'data-swap' as const } }, body };
-  let request = await bodyOf(api.POST('/api/v1/deployments/{id}/rollback', back));
+  const query = { acceptRisk: 'data-swap' };
+  const request = await changeUnlessNewer(
+    session,
+    { ...own, revision: versions.revision },
+    (params) =>
+      bodyOf(
+        api.POST('/api/v1/deployments/{id}/rollback', {
+          params: { ...params, query },
+          body: { revision: target.revision },
+        }),
+      ),
+  );
   printDataWarning(session, request);
   // A rollback usually keeps the number of replicas.
   const { replicas, autoscale } = target.spec;
   const isAutoscaled = autoscale !== undefined && replicas > 0 && own.spec.replicas > 0;
-  if ('spec' in request && replicas !== request.spec.replicas && !isAutoscaled) {
-    const { id, revision } = request;
-    await api.waitForRequest(id, { until: 'applied', deadlineMs: options.timeout, revision });
-    params = await requireLatest(session, request);
-    const init = { params, body: { replicas } };
-    request = await bodyOf(api.POST('/api/v1/deployments/{id}/scale', init));
-  }
-  if ('valid' in request) throw new Error('the API returned a dry run that was not requested');
-  await finish(session, { request, changed: true }, options);
-  return `was rolled back to revision ${target.revision}.`;
-}
-
-/** The last one that was applied. */
-function findEarlierRevision({ api }: Session, { identifier, revision }: Request) {
-  return findRevision(
-    api,
-    identifier,
-    (each) => each.revision < revision && each.status === 'SUCCESS',
+  if (replicas === request.spec.replicas || isAutoscaled) return request;
+  await api.waitForRequest(request.id, {
+    until: 'applied',
+    deadlineMs: options.timeout,
+    revision: request.revision,
+  });
+  return changeUnlessNewer(session, request, (params) =>
+    bodyOf(api.POST('/api/v1/deployments/{id}/scale', { params, body: { replicas } })),
   );
 }
 
-/** The parameters of a change that fails if somebody else has made one since this revision. */
-async function requireLatest({ api }: Session, { id, identifier, revision }: Request) {
-  const read = api.GET('/api/v1/deployments/requests/{id}', withId(id));
-  const latest = await bodyOf(read);
-  const tag = (await read).response.headers.get('etag');
-  if (latest.revision !== revision)
-    throw new Failure('superseded', `Revision ${latest.revision} was made in the meantime.`);
-  return { path: { id: identifier }, header: { 'If-Match': tag ?? '*' } };
+type Parameters = {
+  readonly path: { readonly id: string };
+  readonly header: { readonly 'If-Match': string };
+};
+
+/** A request's tag also changes when its revision finishes, which happens only once. */
+const ATTEMPTS_MAX = 2;
+
+/** Sends a change that fails if somebody else has made one since this revision. */
+async function changeUnlessNewer(
+  { api }: Session,
+  { id, identifier, revision }: Request,
+  send: (params: Parameters) => Promise<Request | Schemas['DryRun']>,
+): Promise<Request> {
+  for (let attempts = 1; ; attempts += 1) {
+    const read = api.GET('/api/v1/deployments/requests/{id}', withId(id));
+    const latest = await bodyOf(read);
+    if (latest.revision !== revision)
+      throw new Failure('superseded', `Revision ${latest.revision} was made in the meantime.`);
+    const header = { 'If-Match': (await read).response.headers.get('etag') ?? '*' };
+    try {
+      const response = await send({ path: { id: identifier }, header });
+      if ('valid' in response) throw new Error('the API returned a dry run that was not requested');
+      return response;
+    } catch (error) {
+      if (!isProblem(error, 'version-mismatch') || attempts === ATTEMPTS_MAX) throw error;
+    }
+  }
 }

@@ -1,7 +1,8 @@
 /** Before deployments are deleted, says which volume claims go with them, and which stay. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
+import { formatIdentifier, mapConcurrently } from '@windlass/base';
 import type { Session } from '../session.ts';
+import { REQUESTS_AT_ONCE_MAX } from './names.ts';
 
 type Request = Schemas['DeploymentRequest'];
 export type Claim = NonNullable<Schemas['DryRun']['volumeClaims']>[number];
@@ -21,8 +22,11 @@ export async function noteVolumeClaims(
 ): Promise<ReadonlyMap<string, readonly Claim[]>> {
   const claimsById = new Map<string, readonly Claim[]>();
   const notes = new Set<string>();
-  for (const id of ids) {
-    const claims = await listClaims(session, id);
+  const found = await mapConcurrently(ids, REQUESTS_AT_ONCE_MAX, async (id) => ({
+    id,
+    claims: await listClaims(session, id),
+  }));
+  for (const { id, claims } of found) {
     claimsById.set(id, claims ?? []);
     if (claims === null)
       notes.add(`The volume claims of ${formatIdentifier(id)} could not be checked.`);

@@ -89,6 +89,18 @@ export async function waitWithProgress<Result>(
   }
 }
 
+/**
+ * For a command with several waits: a signal prints this text, and not those of the waits that use
+ * the returned session.
+ */
+export function withInterruptText(
+  session: Session,
+  describe: () => Promise<string>,
+): Disposable & { readonly session: Session } {
+  const io = { ...session.io, onInterrupt: () => () => undefined };
+  return { session: { ...session, io }, [Symbol.dispose]: session.io.onInterrupt(describe) };
+}
+
 export async function confirm(
   { io, endpoint }: Pick<Session, 'io' | 'endpoint'>,
   action: string,

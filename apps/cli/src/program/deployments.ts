@@ -98,7 +98,7 @@ function addApply(program: Command, run: Run): void {
       'A document can also have a list of `items`, which merge in YAML anchors from `shared`.',
       'Values need no quotes: `version: 17.10` is read as a string. Files can be UTF-8 or UTF-16.',
       '',
-      'All documents are checked before the first change. Databases are applied first, and must be ready before deployments start, even with --no-wait. Likewise, a release must succeed before the next document is applied. Its timeout is added to the default of --timeout. A deployment without a release is applied after those that have one and share its database. The command stops at the first error, and is safe to rerun. It never deletes a deployment or database, but it does remove the fields that you omit from a deployment.',
+      'All documents are checked and accepted together, or none is. The server then finishes them, even if this command stops. Databases and release commands come first, and then all deployments roll out at once. To make one wait until others are healthy, list them in its `dependsOn`. The command succeeds once all deployments are healthy, including the unchanged ones, and is safe to rerun. The timeout of a release is added to the default of --timeout. It never deletes a deployment or database, but names the deployments that the files no longer have. It does remove the fields that you omit from a deployment.',
     ].join('\n'),
     'apply -f shop.yaml --dry-run',
     'apply -f shop.yaml -n shop-staging --set TAG=2.4 --rollback-on-failure',
@@ -108,11 +108,11 @@ function addApply(program: Command, run: Run): void {
     .addOption(
       new Option(
         '--rollback-on-failure',
-        'if a rollout fails, roll back all deployments that this command changed, unless the cause is a database, a secret or a node',
+        'if the file fails, roll back all deployments that it changed, also in an earlier run, unless the cause is a database, a secret or a node',
       ).conflicts('wait'),
     )
     .option('--dry-run', DRY_RUN)
-    .action((options: ApplyOptions & FileOptions) => {
+    .action((options: ApplyOptions) => {
       // All contexts get the same documents, even if a file changes in the meantime.
       let documents: Promise<readonly Document[]> | undefined;
       const read = (session: Session) => {

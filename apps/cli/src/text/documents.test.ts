@@ -1,6 +1,6 @@
 import type { Schemas } from '@windlass/api-client';
 import { describe, expect, it } from 'vitest';
-import { databaseDocument, orderDocuments, parseDocuments } from './documents.ts';
+import { assertUnique, databaseDocument, parseDocuments } from './documents.ts';
 
 it.each([
   ['database: a\n---\nimage: x', 'a.yaml, document 2: the first field must be'],
@@ -20,7 +20,7 @@ it.each([
   ],
   ['# nothing', 'no documents'],
 ])('rejects the file %j', (text, message) => {
-  expect(() => orderDocuments(parseDocuments('a.yaml', text))).toThrow(message);
+  expect(() => assertUnique(parseDocuments('a.yaml', text))).toThrow(message);
 });
 
 it("exports a database's version only if a catalogue can offer it", () => {

@@ -7,7 +7,6 @@ import { formatIdentifier, isObject, shortName } from '@windlass/base';
 import { parseAllDocuments } from 'yaml';
 import { Failure, getRootMessage, throwIfAny } from '../failure.ts';
 import { suggestDocuments } from './mistakes.ts';
-import { orderByReleases } from './release-order.ts';
 import { type DocumentItems, type GetValue, readDocuments } from './yaml-values.ts';
 
 export type Document = {
@@ -16,6 +15,10 @@ export type Document = {
   readonly body: Readonly<Record<string, unknown>>;
   /** Such as `shop.yaml, document 2`. */
   readonly location: string;
+  /** The path, as the user has written it. */
+  readonly file?: string;
+  /** The placeholders in the names of that file's deployments. */
+  readonly nameKeys?: readonly string[];
 };
 
 export function parseDocuments(
@@ -82,7 +85,7 @@ export function formatDocument({ kind, name }: Document): string {
 }
 
 /** Those of the host and the aliases, such as `shop.example.com/api`. */
-export function listAddresses(ingress: unknown): string[] {
+function listAddresses(ingress: unknown): string[] {
   const { host, aliases = [], path = '/' } = isObject(ingress) ? ingress : {};
   const hosts = [host, aliases].flat().filter((each) => typeof each === 'string');
   return hosts.map((each) => each + String(path).replace(/(?<=.)\/$/, ''));
@@ -90,10 +93,12 @@ export function listAddresses(ingress: unknown): string[] {
 
 const listObjects = (...lists: unknown[]) => lists.flat().filter(isObject);
 
-/** The claims' names, as far as the document is valid. */
-export function listMountedClaims({ volumes }: Document['body']): unknown[] {
-  const sources = listObjects(volumes).map(({ persistentVolumeClaim }) => persistentVolumeClaim);
-  return listObjects(sources).map(({ claimName }) => claimName);
+/** Such as `ENV`, for `deployment: web-${ENV}`. */
+export function listNameKeys(text: string): string[] {
+  const names = text.match(/\bdeployment["']?: *["']?[\w.${}-]+/g) ?? [];
+  return names.flatMap((name) =>
+    [...name.matchAll(/\$\{([\w.-]+)\}/g)].flatMap(([, key]) => key ?? []),
+  );
 }
 
 /** Files and commands are left out, because a shell may replace their `${NAME}`. */
@@ -113,11 +118,8 @@ export function findPlaceholders(body: Document['body']): { message: string }[] 
   );
 }
 
-/**
- * Databases first, and releases before what depends on them. Rejects documents with the same name
- * or address, which no dry run notices.
- */
-export function orderDocuments(documents: readonly Document[]): Document[] {
+/** Unlike the API, this can name both places. @throws Failure for a repeated name or address */
+export function assertUnique(documents: readonly Document[]): void {
   if (documents.length === 0) throw new Failure('usage', 'The files contain no documents.');
   const locations = new Map<string, string>();
   for (const document of documents) {
@@ -131,9 +133,6 @@ export function orderDocuments(documents: readonly Document[]): Document[] {
       locations.set(subject, location);
     }
   }
-  const databases = documents.filter(({ kind }) => kind === 'database');
-  const deployments = documents.filter(({ kind }) => kind === 'deployment');
-  return [...databases, ...orderByReleases(deployments)];
 }
 
 export function databaseDocument(database: Schemas['Database']): object {

@@ -21,7 +21,10 @@ const rules: readonly Rule[] = [
   [/^working_dir=/, (workingDir) => ({ workingDir })],
   [/^deploy=/, 'replicas and resources are fields of the deployment itself'],
   [/^build=/, 'build and push the image first, and put its name into image'],
-  [/^depends_on=/, 'databases start first, then the deployments in the order of the file'],
+  [
+    /^depends_on=/,
+    (value) => ({ dependsOn: isObject(value) ? Object.keys(value) : [value].flat() }),
+  ],
   [/^restart=/, 'containers are always restarted'],
   [/^(networks|links|container_name)=/, 'a deployment with a service is reachable by its name'],
 ];

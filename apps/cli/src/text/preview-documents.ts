@@ -1,6 +1,6 @@
 /** Adapts the documents of an application's file to a preview. */
 import { mapDatabaseVariables } from '@windlass/api-client';
-import { isObject, shortName, splitIdentifier } from '@windlass/base';
+import { shortName, splitIdentifier } from '@windlass/base';
 import { Failure, throwIfAny } from '../failure.ts';
 import type { Document } from './documents.ts';
 
@@ -30,29 +30,11 @@ function listCorrections({ name, body }: Document): string[] {
   return 'namespace' in body ? ['Remove the field "namespace".', ...corrections] : corrections;
 }
 
-/** The file's backups are meant for production, and its `restore` would copy production's data. */
-export function omitBackups(document: Document): Document {
+/** It would copy production's data. Only --restore fills a preview's database. */
+export function omitRestore(document: Document): Document {
   if (document.kind !== 'database') return document;
-  const { restore: _restore, verifyEveryDays: _verifyEveryDays, ...body } = document.body;
-  return { ...document, body: { ...body, backupSchedule: null } };
-}
-
-/** A cron job can send real mail. An invalid value stays, so that the API reports it. */
-export function suspendJobs(document: Document): Document {
-  const { jobs } = document.body;
-  if (!Array.isArray(jobs)) return document;
-  const suspended = jobs.map((job) => (isActiveJob(job) ? { ...job, suspend: true } : job));
-  return { ...document, body: { ...document.body, jobs: suspended } };
-}
-
-/** The cron jobs that the file itself doesn't suspend, as DEPLOYMENT/JOB. */
-export function listActiveJobs({ name, body: { jobs } }: Document): string[] {
-  if (!Array.isArray(jobs)) return [];
-  return jobs.filter(isActiveJob).map((job) => `${shortName(name)}/${String(job['name'])}`);
-}
-
-function isActiveJob(job: unknown): job is Record<string, unknown> {
-  return isObject(job) && (job['suspend'] ?? false) === false;
+  const { restore: _restore, ...body } = document.body;
+  return { ...document, body };
 }
 
 /** @throws Failure if the documents don't have one of the databases, or not its version */

@@ -6,6 +6,7 @@ import type { WorkerContext } from '../context.ts';
 import { requestInstanceChecks } from '../databases/instances.ts';
 import { requestMissedChecks } from '../databases/status-sync.ts';
 import { createRecordsRound } from '../recovery/check-loop.ts';
+import { checkDueFiles } from '../revisions/check-files.ts';
 import { checkDrift } from '../sync/check-drift.ts';
 import { getReadingValidMs, readDeployments } from '../sync/cluster-reading.ts';
 import { compareWithCluster } from '../sync/compare.ts';
@@ -50,6 +51,14 @@ export function createLoops(context: WorkerContext): readonly WorkerLoop[] {
       intervalMs: timing.sweepIntervalMs,
       backoffMaxMs: sweepBackoffMaxMs,
       run: createSweepRound(context, 'databases'),
+    },
+    {
+      name: 'files',
+      doneBy: 'one worker',
+      // Each step of a file's order waits for this. Most rounds send one query, which finds nothing.
+      intervalMs: 500,
+      backoffMaxMs: sweepBackoffMaxMs,
+      run: () => checkDueFiles({ ...context, ...syncDeps, wake: context.queues.revisions.wake }),
     },
     {
       name: 'rechecks',

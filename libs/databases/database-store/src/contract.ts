@@ -18,7 +18,7 @@ import type {
 } from '@windlass/database-model';
 import type { Operation } from '@windlass/database-model/diagnosis';
 import type { LeasedDatabase, LeasedOperation } from '@windlass/database-model/planner';
-import type { Hideable, UsageChange, WriteContext } from '@windlass/postgres';
+import type { Hideable, WriteContext } from '@windlass/postgres';
 
 export const DatabaseStatus = {
   Present: 'present',
@@ -165,8 +165,6 @@ export type AcceptedPut = {
   readonly added: readonly DatabaseOperation[];
   /** The settings that have changed. */
   readonly settings: PutSettings;
-  /** The effect on the quotas, once the added operations are done. */
-  readonly usage?: UsageChange;
 };
 
 export type PutDatabaseOutcome =

@@ -11,7 +11,7 @@ import {
   type SpecChange,
   storageBytes,
 } from '@windlass/database-model';
-import { type Scope, toQuotaHolder } from '@windlass/postgres';
+import type { Scope } from '@windlass/postgres';
 import { lockName, type Queryable, toStrictJson } from '@windlass/postgres/sql';
 import {
   holdStorage,
@@ -59,9 +59,7 @@ export async function createByPut(
     { deletionProtection: false, verifyEveryDays: null },
     database,
   );
-  const holder = toQuotaHolder(input, database).id;
-  const usage = { holder, databases: 1, storageBytes: storageBytes(database.spec) };
-  return { kind: 'accepted', database, earlier: [], added: [operation], settings, usage };
+  return { kind: 'accepted', database, earlier: [], added: [operation], settings };
 }
 
 function pickChangedSettings(current: Required<PutSettings>, requested: PutSettings): PutSettings {
@@ -112,10 +110,7 @@ export async function updateByPut(
     added.push(await openOperation(tx, { ...context, ...operation }));
   }
   const changed = await getDatabaseById(tx, database.id);
-  const bytesAfter = storageBytes(planSpec(changed.spec, [...earlier, ...added]));
-  const holder = toQuotaHolder(context, database).id;
-  const usage = { holder, storageBytes: bytesAfter - storageBytes(projected.spec) };
-  return { kind: 'accepted', database: changed, earlier, added, settings, usage };
+  return { kind: 'accepted', database: changed, earlier, added, settings };
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Checks the quotas for databases. They are exact even for concurrent calls. */
-import { addAssumedUsage, toQuotaHolder } from '@windlass/postgres';
+import { toQuotaHolder } from '@windlass/postgres';
 import { lockUsers, type Queryable } from '@windlass/postgres/sql';
 import type { AcceptContext, DatabaseRecord, QuotaExceeded } from './contract.ts';
 
@@ -14,8 +14,7 @@ export async function findExceededQuota(
   more: { readonly databases: number; readonly storageBytes: number },
 ): Promise<QuotaExceeded | null> {
   const { quota, teamNamespaces = [] } = context;
-  const holder = toQuotaHolder(context, database);
-  const { id, namespace } = holder;
+  const { id, namespace } = toQuotaHolder(context, database);
   await lockUsers(client, [id]);
   const { databasesMax } = quota;
   // A team's volumes are limited by its ResourceQuota instead.
@@ -29,13 +28,11 @@ export async function findExceededQuota(
     _count: true,
     _sum: { storageBytes: true },
   });
-  const databases = addAssumedUsage(context, holder, 'databases', used._count) + more.databases;
+  const databases = used._count + more.databases;
   if (databasesMax > 0 && more.databases > 0 && databases > databasesMax) {
     return { kind: 'quota-exceeded', quota: 'databasesMax', limit: databasesMax, ...team };
   }
-  const usedBytes = Number(used._sum.storageBytes ?? 0);
-  const storageBytes =
-    addAssumedUsage(context, holder, 'storageBytes', usedBytes) + more.storageBytes;
+  const storageBytes = Number(used._sum.storageBytes ?? 0) + more.storageBytes;
   return storageBytesMax > 0 && more.storageBytes > 0 && storageBytes > storageBytesMax
     ? { kind: 'quota-exceeded', quota: 'storageBytesMax', limit: storageBytesMax }
     : null;

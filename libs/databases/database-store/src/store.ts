@@ -38,6 +38,7 @@ import {
   resolveDatabase,
 } from './read-databases.ts';
 import { createReadResourceOwners } from './read-owners.ts';
+import { readProgress } from './read-progress.ts';
 import {
   countArchiveFailures,
   countDatabases,
@@ -75,6 +76,7 @@ export function createDatabaseStore(postgres: Postgres) {
       countDatabases,
       listCandidates,
       readByResources,
+      readProgress,
       withOperations,
       listRecentOperations,
       readLeader,

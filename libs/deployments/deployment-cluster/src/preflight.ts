@@ -57,7 +57,13 @@ export type PreflightSources = {
   readonly assume?: (surroundings: Surroundings) => Surroundings;
 };
 
-const noFindings: Preflight = { refusals: [], warnings: [], lasting: [], quotaIncreases: {} };
+const noFindings: Preflight = {
+  refusals: [],
+  warnings: [],
+  lasting: [],
+  quotaIncreases: {},
+  quotaSurge: {},
+};
 
 /**
  * Creates the check for the deployments of one namespace. Each object is read once, and only if a

@@ -15,6 +15,17 @@ import {
   listDeadLetters,
   listForReplay,
 } from './dead-letters/read-dead-letters.ts';
+import { listMembers } from './files/accept-file.ts';
+import {
+  findFile,
+  findFileByKey,
+  leaseFileChecks,
+  markSucceeded,
+  pruneFiles,
+  scheduleFileCheck,
+} from './files/read-files.ts';
+import { readDeployments } from './files/read-progress.ts';
+import { failWaiting, startWaiting } from './files/waiting-revisions.ts';
 import { catchUp } from './observed/catch-up.ts';
 import {
   listDriftCandidates,
@@ -79,6 +90,7 @@ import { listRecentRevisions, readStatuses } from './status/read-statuses.ts';
 
 export type DeploymentStores = ReturnType<typeof createDeploymentStores>;
 export type RequestStore = DeploymentStores['requests'];
+export type FileStore = DeploymentStores['files'];
 export type SecretUserStore = DeploymentStores['secretUsers'];
 export type RevisionQueue = DeploymentStores['revisions'];
 export type ObservedStore = DeploymentStores['observed'];
@@ -121,6 +133,20 @@ export function createDeploymentStores(postgres: Postgres) {
         findRevisionByKey,
         getAdopted,
         countUsage,
+      }),
+    },
+    files: {
+      findFileByKey: withErrorConversion(findFileByKey.bind(null, postgres.prisma)),
+      listMembers: withErrorConversion(listMembers.bind(null, postgres.prisma)),
+      ...bindAll(postgres, {
+        findFile,
+        readDeployments,
+        markSucceeded,
+        leaseFileChecks,
+        scheduleFileCheck,
+        startWaiting,
+        failWaiting,
+        pruneFiles,
       }),
     },
     secretUsers: bindAll(postgres, {

@@ -13,7 +13,12 @@ export type CallPaths = Omit<paths, '/api/v1/events'>;
 export type Calls = Client<CallPaths>;
 
 /** Operations under these paths take a request ID if they change something. */
-const KEYED_PATHS = ['/api/v1/deployments', '/api/v1/databases', '/api/v1/operations'];
+const KEYED_PATHS = [
+  '/api/v1/deployments',
+  '/api/v1/databases',
+  '/api/v1/files',
+  '/api/v1/operations',
+];
 const NOT_MODIFIED = 304;
 
 /** Each call throws ApiProblem for a response with an error status. */

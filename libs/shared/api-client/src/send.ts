@@ -22,6 +22,9 @@ const backoff: BackoffPolicy = { initialMs: 100, maxMs: 5_000 };
 /** How long the API delays a response for `?wait` without `timeoutSeconds`. */
 const WAIT_SECONDS_DEFAULT = 30;
 
+/** How long the API may check a file before it accepts it. */
+const FILE_CHECK_MS = 60_000;
+
 /** Headers that identify a retried request. */
 export const keyHeaders = ['x-request-id', 'idempotency-key'] as const;
 
@@ -138,7 +141,8 @@ function mayRetry(request: Request, outcome: Outcome): boolean {
 }
 
 function getServerWaitMs(request: Request): number {
-  const { searchParams } = new URL(request.url);
+  const { pathname, searchParams } = new URL(request.url);
+  if (pathname.endsWith('/api/v1/files')) return FILE_CHECK_MS;
   if (!searchParams.has('wait')) return 0;
   return Number(searchParams.get('timeoutSeconds') ?? WAIT_SECONDS_DEFAULT) * 1_000;
 }

@@ -4,3 +4,4 @@ export { toFieldProblems } from './field-problems.ts';
 export { defaultHttpLimits } from './limits.ts';
 export { serveProbes } from './serve-probes.ts';
 export { createHttpServer, type Listening, listen } from './server.ts';
+export { findExcessValues } from './unsafe-values.ts';

@@ -56,7 +56,8 @@ export function toWindlassError(
     if (error.validation !== undefined && request !== null) {
       return toValidationError(listSchemaProblems(request, limits), limits);
     }
-    const limited = toLimitError(error, limits);
+    const bodyBytesMax = request?.routeOptions.bodyLimit ?? limits.bodyBytesMax;
+    const limited = toLimitError(error, { ...limits, bodyBytesMax });
     if (limited !== null) return limited;
     const known = frameworkErrors[error.code];
     if (known !== undefined) return new WindlassError(known.code, known.detail, { cause: error });

@@ -5,6 +5,13 @@ import { type RequestPart, requestParts, toFieldProblems } from './field-problem
 import type { HttpLimits } from './limits.ts';
 import { findExcessValues, findUnsafeValues, isTooDeep } from './unsafe-values.ts';
 
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** Replaces the server's limit, for a route with a `bodyLimit` of its own. */
+    readonly jsonValuesMax?: number;
+  }
+}
+
 /**
  * Problems that don't depend on a schema, because no route accepts such values. If there are any,
  * the problems of the schemas are added, so that the response is complete.
@@ -15,7 +22,8 @@ export function checkUnsafeValues(
   request: FastifyRequest,
   limits: HttpLimits,
 ): WindlassError | null {
-  const { jsonDepthMax, jsonValuesMax, fieldProblemsMax } = limits;
+  const { jsonDepthMax, fieldProblemsMax } = limits;
+  const { jsonValuesMax = limits.jsonValuesMax } = request.routeOptions.config;
   const excess = findExcessValues(request.body, jsonValuesMax);
   if (excess !== null) return toValidationError([excess], limits);
   const unsafe = [

@@ -5,7 +5,7 @@ import { type RawQueryable } from './hot-path.ts';
 import { problems } from './problems.ts';
 
 /** The last folder in prisma/migrations. A test compares them. */
-export const newestMigration = '20270105130400_audit_retention';
+export const newestMigration = '20270109213200_preview_jobs';
 
 /** Without one of these privileges, changes can't be accepted or applied. */
 const appended = ['activity', 'audit_log', 'idempotency_keys'];
@@ -18,6 +18,8 @@ const changed = [
   'deployments',
   'working_specs',
   'crash_logs',
+  'files',
+  'file_members',
   'databases',
   'database_operations',
   'cluster_readings',

@@ -61,19 +61,7 @@ export type PageKey = { readonly after: string; readonly id: string };
 export type PageInput = { readonly limit: number; readonly after: PageKey | null };
 
 /** Who makes a change, and how a retry of it is recognized. */
-/** What a change adds to Windlass's own quotas. An amount is negative if the change frees room. */
-export type UsageChange = {
-  /** The ID of a `QuotaHolder`. */
-  readonly holder: string;
-  readonly deployments?: number;
-  readonly replicas?: number;
-  readonly databases?: number;
-  readonly storageBytes?: number;
-};
-
 export type WriteContext = {
-  /** Only in a dry run: the changes that would be made before this one. */
-  readonly assumedUsage?: readonly UsageChange[] | undefined;
   readonly scope: Scope;
   /** The namespaces of all teams, for `toQuotaHolder`. Default: none. */
   readonly teamNamespaces?: readonly string[] | undefined;

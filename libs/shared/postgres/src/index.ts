@@ -5,7 +5,7 @@ export { readInstallation } from './installation.ts';
 export * from './journal/contract.ts';
 export { createJournal, type Journal } from './journal/journal.ts';
 export { pageBytesMax } from './pages.ts';
-export { readPreviewNames } from './preview-records.ts';
+export { areJobsSuspended, readPreviewNames, setJobsRunning } from './preview-records.ts';
 export {
   createPreviewStore,
   type PreviewRecord,
@@ -13,7 +13,7 @@ export {
   previewStates,
 } from './previews.ts';
 export type { Queryable as Transaction } from './query.ts';
-export { addAssumedUsage, type QuotaHolder, toQuotaHolder } from './quota-holder.ts';
+export { type QuotaHolder, toQuotaHolder } from './quota-holder.ts';
 export {
   createRecoveryStore,
   type RecoveryStore,

@@ -37,6 +37,25 @@ export async function readPreviewNames(
   return new Map(rows.map(({ namespace, name }) => [namespace, name]));
 }
 
+/** Whether the namespace is lent to a preview whose cron jobs must not run. */
+export async function areJobsSuspended(tx: Queryable, namespace: string): Promise<boolean> {
+  const rows = await tx.$queryRaw<unknown[]>`
+    SELECT id FROM previews
+     WHERE namespace = ${namespace} AND id IS NOT NULL AND jobs_run_for IS DISTINCT FROM id`;
+  return rows.length > 0;
+}
+
+/** Applies to all later changes in the preview. It only writes, and locks the row, for a new choice. */
+export async function setJobsRunning(
+  tx: Queryable,
+  id: string,
+  areRunning: boolean,
+): Promise<void> {
+  await tx.$executeRaw`
+    UPDATE previews SET jobs_run_for = CASE WHEN ${areRunning} THEN id END
+     WHERE id = ${id} AND (jobs_run_for IS NOT DISTINCT FROM id) <> ${areRunning}`;
+}
+
 /** SQL: the IDs of all requests and databases of a namespace, including deleted ones. */
 export function selectRecordIds(namespace: Sql): Sql {
   return sql`ARRAY(SELECT id FROM deployment_requests WHERE namespace = ${namespace}

@@ -1,5 +1,5 @@
 /** Whose quota a deployment or database counts towards. See ADR 0089. */
-import type { UsageChange, WriteContext } from './contract.ts';
+import type { WriteContext } from './contract.ts';
 
 export type QuotaHolder = {
   /** The row of `users` that has the usage: a user's ID, or `@` and a namespace. */
@@ -18,15 +18,4 @@ export function toQuotaHolder(
 ): QuotaHolder {
   if (teamNamespaces.includes(namespace)) return { id: `@${namespace}`, namespace };
   return { id: userId, namespace: null };
-}
-
-/** The holder's usage of one quota, after the changes that a dry run assumes. */
-export function addAssumedUsage(
-  { assumedUsage = [] }: Pick<WriteContext, 'assumedUsage'>,
-  holder: QuotaHolder,
-  quota: Exclude<keyof UsageChange, 'holder'>,
-  used: number,
-): number {
-  const changes = assumedUsage.filter((change) => change.holder === holder.id);
-  return changes.reduce((sum, change) => sum + (change[quota] ?? 0), used);
 }

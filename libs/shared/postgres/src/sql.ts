@@ -16,6 +16,7 @@ export type * as Model from './generated/client.ts';
 export type { RawQueryable } from './hot-path.ts';
 export { auditFailures } from './journal/audit-failures.ts';
 export { formatAuditDetail } from './journal/journal.ts';
+export { deleteInBatches } from './journal/prune.ts';
 export {
   byShortName,
   contains,

@@ -3,7 +3,6 @@ import { WindlassError } from '@windlass/errors';
 import { type Static, Type } from 'typebox';
 import type { Caller } from './caller.ts';
 import { toClaimant } from './claimant.ts';
-import { effectsProperty } from './earlier.ts';
 import { nextSteps } from './schemas/diagnosis.ts';
 import { nullableText } from './schemas/primitives.ts';
 import { describeLimit, type Slots } from './slots.ts';
@@ -34,7 +33,6 @@ export const dryRunProperties = {
     description: 'True if the same request without dryRun would be accepted.',
   }),
   problems: Type.Array(problemSchema),
-  effects: effectsProperty,
 };
 
 export function toDryRunProblems({

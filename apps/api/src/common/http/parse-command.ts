@@ -2,7 +2,6 @@
 import { WindlassError } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Command, Precondition, Wait } from '../use-cases/command.ts';
-import type { Earlier } from './earlier.ts';
 import { parseIfMatch } from './entity-tag.ts';
 
 /** The route's schema has validated it, and has added the default timeout. */
@@ -31,22 +30,6 @@ export function parseCommand(request: Request, reply: FastifyReply): Command {
     acceptedRisk: request.query.acceptRisk,
     wait: waits ? toWait(request, reply, until) : null,
   };
-}
-
-/**
- * Like `parseCommand`, but also moves the field `earlier` from the body to the command.
- *
- * @throws WindlassError `validation-failed` if it isn't a dry run, but has that field
- */
-export function parsePut<Body extends { readonly earlier?: Earlier }>(
-  request: Request,
-  reply: FastifyReply,
-  { earlier, ...body }: Body,
-): { readonly command: Command; readonly body: Omit<Body, 'earlier'> } {
-  const command = { ...parseCommand(request, reply), earlier };
-  if (command.isDryRun || earlier === undefined) return { command, body };
-  const fields = [{ field: 'earlier', message: 'is only allowed with dryRun=server' }];
-  throw new WindlassError('validation-failed', 'The body is not valid.', { fields });
 }
 
 function toWait(request: Request, reply: FastifyReply, until: Wait['until']): Wait {

@@ -5,7 +5,7 @@ import { WindlassError } from '@windlass/errors';
 import type { WriteContext } from '@windlass/postgres';
 import { currentTraceparent } from '@windlass/telemetry';
 import { type Caller, toActor, toScope } from '../http/caller.ts';
-import { type Earlier, listUsageChanges } from '../http/earlier.ts';
+import type { FileTurn } from './file-turn.ts';
 
 export type Command = {
   readonly caller: Caller;
@@ -13,8 +13,8 @@ export type Command = {
   readonly idempotencyKey: string | null;
   readonly precondition: Precondition;
   readonly isDryRun: boolean;
-  /** Only in the dry run of a PUT. */
-  readonly earlier?: Earlier | undefined;
+  /** Only in the dry run of a file's document. The file has taken the slot for it. */
+  readonly turn?: FileTurn;
   /** Only for deployments: overrides a refusal of the preflight check. */
   readonly acceptedRisk?: string | undefined;
   /** Null if the client doesn't wait, and in a dry run. */
@@ -72,14 +72,13 @@ export function checkPrecondition(
  * @param body as the client sent it. The order of its members doesn't affect the hash
  */
 export function toWriteContext(
-  { caller, idempotencyKey, earlier }: Command,
+  { caller, idempotencyKey }: Command,
   action: string,
   body: unknown,
 ): WriteContext {
   return {
     scope: toScope(caller),
     teamNamespaces: caller.teams.all,
-    assumedUsage: listUsageChanges(earlier),
     actor: toActor(caller),
     key: idempotencyKey,
     payloadHash: hash('sha256', `${action}\n${canonicalJson(body)}`, 'hex'),

@@ -12,6 +12,8 @@ export type SpecValidator = {
 const problemsMax = 100;
 
 /** Why the last value was invalid. */
-export function listSchemaProblems({ errors }: SpecValidator): readonly FieldProblem[] {
+export function listSchemaProblems({
+  errors,
+}: Pick<SpecValidator, 'errors'>): readonly FieldProblem[] {
   return toFieldProblems(errors ?? [], 'body', problemsMax);
 }

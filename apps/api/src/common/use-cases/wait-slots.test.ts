@@ -39,7 +39,7 @@ function createWaits() {
       },
     });
     using slot = required(reserved, 'a slot');
-    return await slot.wait(identifier, async () => {
+    return await slot.wait([identifier], async () => {
       checks.push(identifier);
       return false;
     });

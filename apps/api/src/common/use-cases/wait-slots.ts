@@ -39,11 +39,11 @@ export type WaitSlots = {
 export type WaitSlot = Disposable & {
   readonly until: Wait['until'];
   /**
-   * Calls `isDone` now, and after each change of the deployment or database with this name.
+   * Calls `isDone` now, and after each change of a deployment or database with one of these names.
    *
    * @throws WindlassError `preview-closed`
    */
-  readonly wait: (identifier: string, isDone: () => Promise<boolean>) => Promise<WaitResult>;
+  readonly wait: (names: readonly string[], isDone: () => Promise<boolean>) => Promise<WaitResult>;
 };
 
 /** `interrupted`: the client has disconnected, or the process is stopping. */
@@ -91,7 +91,7 @@ export function createWaitSlots(options: {
   function toWaitSlot(wait: Wait, caller: Caller, release: () => void): WaitSlot {
     return {
       until: wait.until,
-      wait: (identifier, isDone) => poll(wait, caller, identifier, isDone),
+      wait: (names, isDone) => poll(wait, caller, names, isDone),
       [Symbol.dispose]: release,
     };
   }
@@ -100,13 +100,13 @@ export function createWaitSlots(options: {
   async function poll(
     { timeoutSeconds, signal, idleDuring }: Wait,
     caller: Caller,
-    identifier: string,
+    names: readonly string[],
     isDone: () => Promise<boolean>,
   ): Promise<WaitResult> {
     const validMs = (caller.expiresAtMs ?? Number.POSITIVE_INFINITY) - options.nowMs();
     const deadlineAtMs =
       monotonicMs() + Math.min(timeoutSeconds * 1_000, options.timeoutMaxMs, validMs);
-    using changes = watchChanges(feed, identifier, [signal, options.stopping]);
+    using changes = watchChanges(feed, new Set(names), [signal, options.stopping]);
     waiting += 1;
     try {
       for (;;) {
@@ -135,8 +135,8 @@ export function nullIfUnavailable<Value>(read: Promise<Value>): Promise<Value | 
   });
 }
 
-/** Waits for changes of one deployment or database. Aborting any of the signals ends the wait. */
-function watchChanges(feed: Feed, identifier: string, signals: readonly AbortSignal[]) {
+/** Waits for changes of these deployments or databases. Aborting any of the signals ends the wait. */
+function watchChanges(feed: Feed, names: ReadonlySet<string>, signals: readonly AbortSignal[]) {
   let hasChanged = false;
   let wakeUp: (() => void) | null = null;
   const wake = () => {
@@ -144,7 +144,7 @@ function watchChanges(feed: Feed, identifier: string, signals: readonly AbortSig
     wakeUp?.();
   };
   const unsubscribe = feed.listen((records) => {
-    const isAffected = records.some((record) => record.identifier === identifier);
+    const isAffected = records.some((record) => names.has(record.identifier));
     if (records.length === 0 || isAffected) wake();
   });
   for (const signal of signals) signal.addEventListener('abort', wake);

@@ -1,7 +1,7 @@
 /** POST /api/v1/databases, PUT /api/v1/databases/:id */
 
 import type { ApiServer } from '../../common/http/api-server.ts';
-import { parseCommand, parsePut } from '../../common/http/parse-command.ts';
+import { parseCommand } from '../../common/http/parse-command.ts';
 import { createHeaders, putHeaders } from '../../common/http/schemas/parameters.ts';
 import { jsonResponse, problemResponses, tagHeader } from '../../common/http/schemas/responses.ts';
 import { keepNamespace } from '../../common/http/target.ts';
@@ -22,6 +22,20 @@ const unchangedOrDryRun = {
     },
   },
 };
+
+/** It also applies to each database of a file. */
+export const putDatabaseRoute = {
+  action: 'database.put',
+  role: 'deployer',
+  target: {
+    kind: 'database',
+    name: 'path.id',
+    namespace: 'body.namespace',
+    creates: true,
+    copyOf: 'body.restore.database',
+  },
+  previews: whileOpenWithoutBackups,
+} as const;
 
 export function createDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void {
   server.post(databasesPath, {
@@ -67,18 +81,7 @@ export function createDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): voi
   });
 
   server.put(`${databasesPath}/:id`, {
-    config: {
-      action: 'database.put',
-      role: 'deployer',
-      target: {
-        kind: 'database',
-        name: 'path.id',
-        namespace: 'body.namespace',
-        creates: true,
-        copyOf: 'body.restore.database',
-      },
-      previews: whileOpenWithoutBackups,
-    },
+    config: putDatabaseRoute,
     schema: {
       operationId: 'putDatabase',
       summary: 'Create or update a database',
@@ -106,7 +109,8 @@ export function createDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): voi
       },
     },
     handler: async (request, reply) => {
-      const { command, body } = parsePut(request, reply, keepNamespace(request.params.id, request));
+      const command = parseCommand(request, reply);
+      const body = keepNamespace(request.params.id, request);
       const result = await putDatabase(deps, command, { ...body, name: request.target.name });
       return 'database' in result ? sendPut(reply, result) : reply.send(result);
     },

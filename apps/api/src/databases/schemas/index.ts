@@ -1,6 +1,5 @@
 /** The named schemas that the endpoints of databases refer to. */
 import { clusterSchemas } from '../../common/cluster/schemas.ts';
-import { earlierSchemas } from '../../common/http/earlier.ts';
 import { adoptDatabaseSchema } from './adoption.ts';
 import { clusterDataSchemas } from './cluster.ts';
 import {
@@ -30,7 +29,6 @@ export const schemasOfDatabases = [
   acceptedDatabaseSchema,
   putDatabaseSchema,
   acceptedPutSchema,
-  ...earlierSchemas,
   databaseDryRunSchema,
   adoptDatabaseSchema,
   ...clusterDataSchemas,

@@ -2,7 +2,6 @@
 import { OperationType } from '@windlass/database-model';
 import { type Static, Type } from 'typebox';
 import { dryRunProperties, problemSchema } from '../../common/http/dry-run.ts';
-import { type Earlier, earlierProperty } from '../../common/http/earlier.ts';
 import { oneOf, reference } from '../../common/http/schemas/primitives.ts';
 import { type CreateDatabaseBody, createDatabaseSchema, type Database } from './database.ts';
 import { databaseNameSchema } from './fields.ts';
@@ -26,22 +25,17 @@ const { name: _name, ...withoutName } = createDatabaseSchema.properties;
 /** Without an `$id`, so that a route can compile it. */
 export const adoptedSpecSchema = Type.Object(withoutName);
 
-export const putDatabaseSchema = Type.Object(
-  { ...withoutName, earlier: earlierProperty },
-  {
-    $id: 'PutDatabase',
-    additionalProperties: false,
-    description:
-      'The desired state of a database. Omitted fields keep their value; a new database gets the defaults.',
-    examples: [
-      { engine: 'postgres' },
-      { engine: 'postgres', version: '17', replicas: 3, storage: '20Gi', deletionProtection: true },
-    ],
-  },
-);
-export const putDatabaseReference = reference<
-  Omit<CreateDatabaseBody, 'name'> & { readonly earlier?: Earlier }
->('PutDatabase');
+export const putDatabaseSchema = Type.Object(withoutName, {
+  $id: 'PutDatabase',
+  additionalProperties: false,
+  description:
+    'The desired state of a database. Omitted fields keep their value; a new database gets the defaults.',
+  examples: [
+    { engine: 'postgres' },
+    { engine: 'postgres', version: '17', replicas: 3, storage: '20Gi', deletionProtection: true },
+  ],
+});
+export const putDatabaseReference = reference<Omit<CreateDatabaseBody, 'name'>>('PutDatabase');
 
 export const acceptedPutSchema = Type.Object(
   {
@@ -54,6 +48,7 @@ export const acceptedPutSchema = Type.Object(
   },
   { $id: 'DatabaseWithOperations', description: 'The database, and its operations in order.' },
 );
+export type DatabaseWithOperations = Static<typeof acceptedPutSchema>;
 
 export const databaseDryRunSchema = Type.Object(
   {

@@ -40,6 +40,16 @@ function needsOwnerToDeleteData(request: {
   return request.query.data === 'delete' ? { role: 'owner' } : null;
 }
 
+/** It also applies to each deployment that the dry run of a file assumes to be deleted. */
+export const deleteDeploymentRoute = {
+  action: 'deployment.delete',
+  role: 'owner',
+  roleInOpenPreview: previewDeletionRole,
+  furtherRole: needsOwnerToDeleteData,
+  target: { kind: 'deployment', name: 'path.id' },
+  previews: 'allowed',
+} as const;
+
 export function changeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): void {
   server.patch(`${requestsPath}/:id`, {
     config: {
@@ -100,14 +110,7 @@ export function changeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
   });
 
   server.delete('/api/v1/deployments/:id', {
-    config: {
-      action: 'deployment.delete',
-      role: 'owner',
-      roleInOpenPreview: previewDeletionRole,
-      furtherRole: needsOwnerToDeleteData,
-      target: { kind: 'deployment', name: 'path.id' },
-      previews: 'allowed',
-    },
+    config: deleteDeploymentRoute,
     schema: {
       operationId: 'deleteDeployment',
       summary: 'Delete a deployment by its name',

@@ -1,7 +1,7 @@
 /** Creates a deployment. A PUT also updates one that exists. */
 
 import type { ApiServer } from '../../common/http/api-server.ts';
-import { parseCommand, parsePut } from '../../common/http/parse-command.ts';
+import { parseCommand } from '../../common/http/parse-command.ts';
 import { createHeaders, putHeaders } from '../../common/http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { keepNamespace } from '../../common/http/target.ts';
@@ -12,6 +12,14 @@ import { changeQuery, deploymentParams } from '../schemas/parameters.ts';
 import { createBodyReference, putBodyReference } from '../schemas/request.ts';
 import { acceptedHeaders, changeProblems, requestOrDryRun } from '../schemas/responses.ts';
 import { requestsPath, sendResult } from './respond.ts';
+
+/** It also applies to each deployment of a file. */
+export const putDeploymentRoute = {
+  action: 'deployment.put',
+  role: 'deployer',
+  target: { kind: 'deployment', name: 'path.id', namespace: 'body.namespace', creates: true },
+  previews: 'while-open',
+} as const;
 
 export function createDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): void {
   server.post(`${requestsPath}/create`, {
@@ -58,12 +66,7 @@ export function createDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
   });
 
   server.put('/api/v1/deployments/:id', {
-    config: {
-      action: 'deployment.put',
-      role: 'deployer',
-      target: { kind: 'deployment', name: 'path.id', namespace: 'body.namespace', creates: true },
-      previews: 'while-open',
-    },
+    config: putDeploymentRoute,
     schema: {
       operationId: 'putDeployment',
       summary: 'Create or update a deployment',
@@ -86,7 +89,8 @@ export function createDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
       },
     },
     handler: async (request, reply) => {
-      const { command, body } = parsePut(request, reply, keepNamespace(request.params.id, request));
+      const command = parseCommand(request, reply);
+      const body = keepNamespace(request.params.id, request);
       return sendResult(reply, await putDeployment(deps, command, request.target.name, body));
     },
   });

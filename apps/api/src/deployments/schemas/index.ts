@@ -1,6 +1,5 @@
 /** The named schemas that the endpoints of deployments refer to. */
 import { clusterSchemas } from '../../common/cluster/schemas.ts';
-import { earlierSchemas } from '../../common/http/earlier.ts';
 import { ingressStatusSchema } from '../ingress-status.ts';
 import { adoptBodySchema, unknownObjectListSchema } from './adoption.ts';
 import { deadLetterSchemas } from './dead-letter.ts';
@@ -19,7 +18,6 @@ export const schemasOfDeployments = [
   ...deploymentSchemas,
   ...clusterSchemas,
   ingressStatusSchema,
-  ...earlierSchemas,
   dryRunSchema,
   ...deadLetterSchemas,
   ...podSchemas,

@@ -5,12 +5,12 @@ import {
   Operation,
   RequestStatus,
   RequestType,
+  WaitOutcome,
 } from '@windlass/deployment-model';
 import { isRejection, revisionCodes } from '@windlass/deployment-model/revision-codes';
 import type { RequestRecord } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
 import type { CallerTeams } from '../../common/http/caller.ts';
-import { type Earlier, earlierProperty } from '../../common/http/earlier.ts';
 import { pageSchema } from '../../common/http/page.ts';
 import { nextSteps } from '../../common/http/schemas/diagnosis.ts';
 import { namespaceSchema } from '../../common/http/schemas/parameters.ts';
@@ -71,16 +71,14 @@ export const putBodySchema = {
   type: 'object',
   additionalProperties: false,
   required: ['image'],
-  properties: { namespace: namespaceSchema, ...specProperties, earlier: earlierProperty },
+  properties: { namespace: namespaceSchema, ...specProperties },
   description:
     'The desired state of a deployment. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica, or `autoscale.min`.',
   examples: [{ image: 'nginx:1.27', replicas: 2 }],
   'x-verbatim': true,
 };
 
-export const putBodyReference = reference<PutBody & { readonly earlier?: Earlier }>(
-  'PutDeploymentRequest',
-);
+export const putBodyReference = reference<PutBody>('PutDeploymentRequest');
 
 export type PatchBody = Readonly<Record<string, unknown>>;
 const patchBodySchema = Type.Unsafe<PatchBody>({
@@ -95,31 +93,6 @@ const patchBodySchema = Type.Unsafe<PatchBody>({
 });
 
 export const patchBodyReference = reference<PatchBody>('PatchDeploymentRequest');
-
-/** The result of a wait. */
-export const WaitOutcome = {
-  /** `wait=applied`: the request has the status SUCCESS. `wait=rollout`: the pods work, but there is minor drift. */
-  Applied: 'applied',
-  /** The request has the status FAILURE. */
-  Failed: 'failed',
-  /** `wait=rollout`: the health that the deployment settled on. */
-  Healthy: 'healthy',
-  Degraded: 'degraded',
-  Suspended: 'suspended',
-  /** The pods work, but an object that they or their requests need is missing or was changed. */
-  Drifted: 'drifted',
-  /** The deployment has 0 replicas, so nothing shows whether the change works. */
-  Unverified: 'unverified',
-  /** The deployment was deleted, as requested. */
-  Deleted: 'deleted',
-  /** A later revision, or an edit in the cluster, has replaced this revision. */
-  Superseded: 'superseded',
-  /** Timed out. The request continues. */
-  Timeout: 'timeout',
-  /** The server is shutting down. The request continues. */
-  Interrupted: 'interrupted',
-} as const;
-export type WaitOutcome = (typeof WaitOutcome)[keyof typeof WaitOutcome];
 
 const rejections = Object.keys(revisionCodes).filter(isRejection);
 const codeDescription = `Only with the outcome \`failed\`: why the awaited revision has failed. Later versions can add codes. These codes are rejections of valid input: ${rejections.join(', ')}.`;
@@ -190,7 +163,7 @@ const requestSchema = Type.Object(
     ],
   },
 );
-type DeploymentRequest = Static<typeof requestSchema>;
+export type DeploymentRequest = Static<typeof requestSchema>;
 export type Waited = NonNullable<DeploymentRequest['waited']>;
 
 const requestListSchema = pageSchema<DeploymentRequest>(

@@ -5,6 +5,7 @@ import { putDatabaseSchema } from '../../databases/schemas/put.ts';
 import { podSchemas } from '../../deployments/schemas/pod.ts';
 import { identifierSchema, putBodySchema } from '../../deployments/schemas/request.ts';
 import { files } from '../../deployments/schemas/spec.ts';
+import { dependsOnSchema } from '../../files/schemas.ts';
 
 type Body = {
   readonly properties: Readonly<Record<string, unknown>>;
@@ -33,7 +34,11 @@ const file = {
 };
 const deployment = {
   ...putBodySchema,
-  properties: { ...putBodySchema.properties, files: { ...files, items: file } },
+  properties: {
+    ...putBodySchema.properties,
+    files: { ...files, items: file },
+    dependsOn: dependsOnSchema,
+  },
 };
 
 /** A value with `${KEY}` can only be checked after `--set` has replaced it. */
@@ -54,13 +59,11 @@ export function formatFileSchema(): string {
 }
 
 function toDocumentSchema(kind: string, name: object, { properties, required = [] }: Body) {
-  // The command line adds it to dry runs.
-  const { earlier: _earlier, ...fields } = properties;
   return {
     type: 'object',
     additionalProperties: false,
     required: [kind, ...required],
-    properties: { [kind]: name, ...fields },
+    properties: { [kind]: name, ...properties },
   };
 }
 

@@ -33,12 +33,6 @@ export { filesLabel } from './pod-rows.ts';
 export { predictPods } from './predict-pod.ts';
 export { choosePublication } from './route-row.ts';
 export { autoscalerRow } from './scaling-rows.ts';
-export {
-  type AwaitedRevision,
-  findReplacedFields,
-  isOverwritten,
-  isScaling,
-} from './superseded.ts';
 export { findUndelivered } from './undelivered.ts';
 export { listedByLabel, volumeClaimLabel } from './volume-claim-row.ts';
 export { listVolumeClaimUsers } from './volume-claim-users.ts';

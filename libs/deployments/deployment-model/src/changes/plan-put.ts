@@ -31,6 +31,8 @@ export type PutState = {
   readonly last: DeploymentSpec;
   /** Whether the newest revision has failed. */
   readonly hasFailed: boolean;
+  /** Whether a revision waits for other documents of its file. Only a later revision cancels it. */
+  readonly isWaiting?: boolean;
   /** The `restartedAt` of a restart for a changed secret that has failed since the last success. */
   readonly failedRestart?: string | undefined;
   /** Whether the cluster is known to differ from that spec. See drift.ts. */
@@ -51,8 +53,8 @@ export function planPut(body: PutSpec, state: PutState): SpecChange | null {
   const { replicas = last.replicas, ...fields } = body;
   const spec = { ...fields, replicas, ...split(last, operated)[0] };
   const isSame = isSameSpec(spec, last);
-  if (isSame && !state.hasFailed && !state.hasDrifted && !differsInCluster(fields, state))
-    return null;
+  const needsRevision = state.hasFailed || state.hasDrifted || state.isWaiting;
+  if (isSame && !needsRevision && !differsInCluster(fields, state)) return null;
   // An open revision may fail and leave its removed fields in place, so remove those here too.
   const earlier = [last, applied, ...open.map((each) => each.spec)];
   const [, patch] = split(withRemovals(fields, earlier), new Set(['replicas', ...operated]));

@@ -17,6 +17,7 @@ import {
   toTile,
 } from '@windlass/diagnosis';
 import { isNodeReason } from '@windlass/kube-model';
+import { describePrerequisites } from '../files/plan-waits.ts';
 import { getShownHealth, ShownHealth } from '../health/index.ts';
 import { keptSeconds } from '../jobs/index.ts';
 import { getReplayRole } from '../requests/replay-role.ts';
@@ -47,6 +48,7 @@ import {
 } from './problems.ts';
 import { adviseOnFacts, getSteps, getTitle, hasStarted, healthStates } from './reasons.ts';
 import type { DeploymentDetails, Observed, Revision } from './types.ts';
+import { explainUnfinishedFile } from './unfinished-file.ts';
 
 type Context = DeploymentDetails & { readonly nowMs: number };
 type Explanation = Omit<Finding, 'severity' | 'state' | 'since'>;
@@ -72,7 +74,7 @@ function explainState(details: DeploymentDetails, nowMs: number): Diagnosis {
     });
   }
   const health = deployment === null ? explainAbsence(context) : explainHealth(deployment, context);
-  const change = explainChange(context);
+  const change = explainUnfinishedFile(details, nowMs) ?? explainChange(context);
   const jobs = listCronJobProblems(details).map((each) => explainCronJobProblem(each, nowMs));
   const [main = change ?? health, ...others] = [
     health,
@@ -206,7 +208,9 @@ function addPendingRevision(health: Finding, { deployment, revisions }: Deployme
   return addCause({ ...health, next }, describePending(open));
 }
 
-function describePending({ revision, error }: Revision): string {
+function describePending({ revision, error, waitsFor }: Revision): string {
+  if (waitsFor)
+    return `Revision ${revision} is waiting for ${describePrerequisites(waitsFor.prerequisites)}`;
   return error === null
     ? `Revision ${revision} is waiting for a worker`
     : `Revision ${revision} is being retried: ${error.message}`;
@@ -226,7 +230,7 @@ function explainAbsence({ request, revisions: [newest], nowMs }: Context): Findi
     summary: `The last request was ${formatSince(request.updatedAt, nowMs)} ago`,
   } as const;
   if (newest?.status !== 'OPEN' || isDeletion) return finding;
-  const next = [...listErrorSteps(newest), runbook('changes-not-applied')];
+  const next = newest.waitsFor ? [] : [...listErrorSteps(newest), runbook('changes-not-applied')];
   return { ...finding, causes: [describePending(newest)], next };
 }
 

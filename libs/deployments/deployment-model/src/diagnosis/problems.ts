@@ -6,6 +6,7 @@
 import { problemThresholds } from '@windlass/diagnosis';
 import { isNodeReason, namespaceDeletedReason } from '@windlass/kube-model';
 import { type Drift } from '../changes/index.ts';
+import type { Waiting } from '../files/types.ts';
 import { goneHealths, type Health, isDownWithoutChange } from '../health/index.ts';
 import type { CronJobStatus } from '../jobs/index.ts';
 import { timeoutSecondsDefault } from '../jobs/index.ts';
@@ -47,7 +48,16 @@ export type DeploymentFacts = {
     readonly spec: Pick<DeploymentSpec, 'release'>;
     /** Null if it hasn't started a release. */
     readonly release: ReleaseCommandRecord | null;
+    /** Set while it waits for other documents of its file. */
+    readonly waitsFor?: Waiting | null;
   }[];
+  /** Set if a later change has cancelled the revision that a file had for it. */
+  readonly unfinishedFile?: {
+    /** Null if the file had no name. */
+    readonly source: string | null;
+    readonly revision: number;
+    readonly sinceMs: number;
+  } | null;
   /** The ID of the newest revision's dead letter. It is open while the request is `deadLettered`. */
   readonly deadLetter: string | null;
 };
@@ -114,7 +124,7 @@ function isOutage(
 }
 
 type ChangeProblem = {
-  readonly kind: 'overdue' | 'failed' | 'dead-lettered';
+  readonly kind: 'overdue' | 'failed' | 'dead-lettered' | 'unfinished-file';
   readonly since: Date;
 };
 
@@ -131,6 +141,8 @@ export function findChangeProblem(facts: DeploymentFacts, nowMs: number): Change
   const { request, revisions, deadLetter, deployment } = facts;
   if (isNamespaceDeleted(facts) || isReleasing(facts, nowMs)) return null;
   const open = revisions.findLast(({ status }) => status === 'OPEN');
+  // Its wait has a deadline, and what it waits for has a diagnosis of its own.
+  if (open?.waitsFor) return null;
   if (open !== undefined) {
     // The health explains a slow deletion. Once the object is gone, the worker's retry finishes it.
     const isDeleting =
@@ -139,12 +151,17 @@ export function findChangeProblem(facts: DeploymentFacts, nowMs: number): Change
     const previous = revisions.find(({ status }) => status !== 'OPEN');
     const dueAtMs = Math.max(open.createdAt.getTime(), previous?.endedAt?.getTime() ?? 0);
     const isOverdue = nowMs - dueAtMs >= problemThresholds.pendingMs;
-    return isOverdue && !isDeleting ? { kind: 'overdue', since: open.createdAt } : null;
+    if (isOverdue && !isDeleting) return { kind: 'overdue', since: open.createdAt };
   }
-  if (request.status !== 'FAILURE') return null;
+  if (request.status !== 'FAILURE') return findUnfinishedFile(facts);
   const since = request.updatedAt;
   if (deadLetter !== null) return request.deadLettered ? { kind: 'dead-lettered', since } : null;
   return nowMs - since.getTime() < problemThresholds.failureMs ? { kind: 'failed', since } : null;
+}
+
+function findUnfinishedFile({ request, unfinishedFile }: DeploymentFacts): ChangeProblem | null {
+  if (!unfinishedFile || request.type === 'DELETE') return null;
+  return { kind: 'unfinished-file', since: new Date(unfinishedFile.sinceMs) };
 }
 
 export type DriftProblem = {

@@ -51,7 +51,7 @@ export type RestoreOptions = ReadonlyMap<
 >;
 
 /** The facts that decide whether a deployment has a problem, plus the details that explain it. */
-export type DeploymentDetails = Pick<DeploymentFacts, 'deadLetter'> & {
+export type DeploymentDetails = Pick<DeploymentFacts, 'deadLetter' | 'unfinishedFile'> & {
   readonly request: DeploymentFacts['request'] & {
     readonly userId: string;
     readonly error: RevisionError | null;

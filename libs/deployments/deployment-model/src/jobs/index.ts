@@ -4,3 +4,4 @@ export * from './job-result.ts';
 export * from './job-spec.ts';
 export * from './job-status.ts';
 export * from './keep-result.ts';
+export * from './suspend-jobs.ts';

@@ -1,6 +1,6 @@
 /**
- * What the earlier documents of a file would leave in a namespace. Their dry runs have written
- * nothing, so the next dry run adds these facts to what it reads from the cluster. See ADR 0108.
+ * What the earlier documents of a file would leave in a namespace. Kubernetes' dry runs don't
+ * see each other, so each check adds these facts to what it reads from the cluster. See ADR 0108.
  */
 import { shortName } from '@windlass/base';
 import {
@@ -16,7 +16,7 @@ import { objectName, type VolumeClaim } from '../spec/index.ts';
 import type { ClaimUser, ClaimUsers, Proposal, Surroundings } from './types.ts';
 import { listMountedClaims } from './usage/volumes.ts';
 
-type Effects = {
+export type Effects = {
   /** The volume claims that they create or change. */
   readonly claims: (VolumeClaim & { readonly isNew: boolean })[];
   /** The service accounts that they create. */

@@ -5,6 +5,7 @@ export {
   addEffects,
   assumeState,
   assumeSurroundings,
+  type Effects,
   writesAssumedClaim,
 } from './effects.ts';
 export { preflight, toPublicWarning } from './preflight.ts';

@@ -21,7 +21,7 @@ import {
   type Surroundings,
   type Warning,
 } from './types.ts';
-import { toQuotaIncreases } from './usage/demand.ts';
+import { toQuotaIncreases, toQuotaSurge } from './usage/demand.ts';
 
 /** A spec can have hundreds of references. */
 const warningsMax = 20;
@@ -45,16 +45,20 @@ export function preflight(proposal: Proposal, surroundings: Surroundings): Prefl
   const ofResult = rules.ofResult.flatMap((rule) => rule(comparison));
   const reminders = rules.reminders.flatMap((rule) => rule(comparison));
   const lasting = toLasting([...ofResult, ...reminders]);
-  const quotaIncreases = comparison.demand === null ? {} : toQuotaIncreases(comparison.demand);
+  const { demand } = comparison;
+  const quotaUse = {
+    quotaIncreases: demand === null ? {} : toQuotaIncreases(demand),
+    quotaSurge: demand === null ? {} : toQuotaSurge(demand),
+  };
 
   // An earlier attempt has judged the risks. Stopping now would leave the change half done.
   if (isWritten(proposal))
-    return { refusals: rejections, warnings: toWarnings(ofResult), lasting, quotaIncreases };
+    return { refusals: rejections, warnings: toWarnings(ofResult), lasting, ...quotaUse };
 
   const findings = [...ofChange, ...ofResult];
   // Don't offer to accept a risk while that can't help.
   const refusals = rejections.length > 0 ? rejections : refuseRisks(findings, proposal);
-  return { refusals, warnings: toWarnings(findings), lasting, quotaIncreases };
+  return { refusals, warnings: toWarnings(findings), lasting, ...quotaUse };
 }
 
 function isWritten({ change, state }: Proposal): boolean {

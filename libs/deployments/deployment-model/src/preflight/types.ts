@@ -188,4 +188,6 @@ export type Preflight = {
   readonly lasting: readonly Warning[];
   /** What its pods and claims use more than before, once the change is complete. */
   readonly quotaIncreases: QuotaAmounts;
+  /** What it also uses for a while: the extra pods of its rollout, or the pod of its release. */
+  readonly quotaSurge: QuotaAmounts;
 };

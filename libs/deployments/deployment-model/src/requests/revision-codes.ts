@@ -16,6 +16,8 @@ const rejections = {
   'earlier-change-failed': 'It is incomplete without an earlier change, which has failed.',
   'release-paused': 'It needs a release, but the rollout is paused.',
   'release-stopped': 'A later rollback, deletion or unadoption has stopped its release.',
+  superseded: 'A later revision was made while it waited for other documents of its file.',
+  'address-taken': 'Another deployment has taken its host and path while it waited.',
 } as const;
 
 /** Public, so never rename one. The descriptions are part of the OpenAPI document. */
@@ -23,6 +25,7 @@ export const revisionCodes = {
   ...rejections,
   'release-failed': 'Its release command has failed.',
   'release-running': 'The release of an earlier revision was still running.',
+  'prerequisite-failed': 'A document of its file that it waited for has failed, or took too long.',
   'database-not-ready': "A database's operator had not created the credentials.",
   'kubernetes-unavailable': 'Kubernetes has failed to handle the requests.',
   'object-contended': 'The object has changed too often to be updated.',

@@ -3,7 +3,7 @@
  * `secretKeyRef`, and keeps the `database` field. So the same spec can be applied again, even in a
  * namespace or region where the database has a different address.
  */
-import { canonicalJson, fail, ok, type Result, type SpecProblem, shortName } from '@windlass/base';
+import { canonicalJson, fail, ok, type Result, type SpecProblem } from '@windlass/base';
 import { type DatabaseKey, type EnvironmentVariable, listOtherContainers } from '../pod/index.ts';
 
 /** Each one costs a query. */
@@ -28,16 +28,8 @@ type Login = {
   readonly urlSecret: { readonly name: string; readonly key: string };
 };
 
-/**
- * The databases that the caller can see, by name. Null: its address isn't known yet. `new`: in a dry
- * run, an earlier document of the file would create it.
- */
-export type DatabaseConnections = ReadonlyMap<string, DatabaseConnection | 'new' | null>;
-
-/** What a dry run shows as the value of a variable whose database doesn't exist yet. */
-export function toNewDatabaseValue(name: string): string {
-  return `(from the new database ${shortName(name)})`;
-}
+/** The databases that the caller can see, by name. Null: its address isn't known yet. */
+export type DatabaseConnections = ReadonlyMap<string, DatabaseConnection | null>;
 
 /** A spec or a change. Null removes a field. */
 export type VariableUser = {
@@ -115,7 +107,6 @@ export function fillFromDatabases<Spec extends VariableUser>(
     if (variable.database === undefined) return variable;
     const { name, key, readOnly } = variable.database;
     const connection = connections.get(name);
-    if (connection === 'new') return { ...others, value: toNewDatabaseValue(name) };
     const chosen = connection && chooseLogin(connection, readOnly);
     const source = chosen && toSource(chosen, key);
     return source?.ok === true ? { ...others, ...source.value } : variable;
@@ -142,7 +133,6 @@ export function databaseProblems(
       );
     }
     const connection = connections.get(name);
-    if (connection === 'new') return [];
     if (connection === undefined) return problem('name', describeMissing(name, namespace));
     if (connection === null) {
       return problem('name', `must be a database with an address; ${name} has no operator yet`);

@@ -13,7 +13,6 @@ export {
   listUrlSecrets,
   listVariables,
   restoreDatabases,
-  toNewDatabaseValue,
   type VariableUser,
 } from './database-variables.ts';
 export { specDefaults, toDeployment, toDeploymentSpec } from './deployment-manifest.ts';

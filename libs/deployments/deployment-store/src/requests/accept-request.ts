@@ -23,6 +23,7 @@ import {
   limitItems,
   lockUsers,
   type Model,
+  type Queryable,
   retryRaces,
   sql,
   toStrictJson,
@@ -51,24 +52,35 @@ export function createAcceptRequest(
     metrics: postgres.metrics,
     run: (items) => acceptItems(postgres, items),
   });
-  return async (input: AcceptInput): Promise<AcceptOutcome> => {
-    const item = { input, json: toStrictJson(toInputRow(input)) };
+  return (input) => {
     const needsOwnLocks = input.spec.ingress !== undefined || input.check !== undefined;
-    for (let round = 1; round <= roundsMax; round += 1) {
-      const accepted = needsOwnLocks
-        ? await retryRaces(() => acceptAlone(postgres, item))
-        : await batcher.add(item);
-      if (accepted !== null) {
-        return { kind: 'accepted', request: toAcceptedRecord(input, accepted) };
-      }
-      const rejection = await explainRejection(postgres.prisma, input);
-      if (rejection !== null) return rejection;
-    }
-    throw new WindlassError(
-      'unavailable',
-      'Too many concurrent requests use the same identifier or request ID. Try again.',
-    );
+    const inTransaction = (item: Item) =>
+      retryRaces(() => postgres.prisma.$transaction((tx) => acceptAlone(tx, item)));
+    return acceptOrExplain(postgres.prisma, input, needsOwnLocks ? inTransaction : batcher.add);
   };
+}
+
+/** Like `acceptRequest`, as one of several changes in the caller's transaction. */
+export function acceptRequestIn(tx: Queryable, input: AcceptInput): Promise<AcceptOutcome> {
+  return acceptOrExplain(tx, input, (item) => acceptAlone(tx, item));
+}
+
+async function acceptOrExplain(
+  client: Queryable,
+  input: AcceptInput,
+  accept: (item: Item) => Promise<Accepted>,
+): Promise<AcceptOutcome> {
+  const item = { input, json: toStrictJson(toInputRow(input)) };
+  for (let round = 1; round <= roundsMax; round += 1) {
+    const accepted = await accept(item);
+    if (accepted !== null) return { kind: 'accepted', request: toAcceptedRecord(input, accepted) };
+    const rejection = await explainRejection(client, input);
+    if (rejection !== null) return rejection;
+  }
+  throw new WindlassError(
+    'unavailable',
+    'Too many concurrent requests use the same identifier or request ID. Try again.',
+  );
 }
 
 async function acceptItems(
@@ -105,16 +117,14 @@ async function insertBatch(
  * requests don't wait for its locks. It takes the locks of the check first, and then those of the
  * addresses, the user and the identifier.
  */
-function acceptAlone({ prisma }: Postgres, { input, json }: Item): Promise<Accepted> {
-  return prisma.$transaction(async (client) => {
-    const error = await input.check?.(client);
-    if (error) throw error;
-    const taken = await reserveAddresses(client, input.scope, input.id, input.spec);
-    await lockUsers(client, [input.actor.userId, getHolder(input).id]);
-    if (taken !== null) return null;
-    const [row] = await client.$queryRaw<AcceptedRow[]>(insertRequests([{ input, json }]));
-    return row === undefined ? null : { revision: Number(row.revision), createdAt: row.createdAt };
-  });
+async function acceptAlone(tx: Queryable, { input, json }: Item): Promise<Accepted> {
+  const error = await input.check?.(tx);
+  if (error) throw error;
+  const taken = await reserveAddresses(tx, input.scope, input.id, input.spec, input.handedOver);
+  await lockUsers(tx, [input.actor.userId, getHolder(input).id]);
+  if (taken !== null) return null;
+  const [row] = await tx.$queryRaw<AcceptedRow[]>(insertRequests([{ input, json }]));
+  return row === undefined ? null : { revision: Number(row.revision), createdAt: row.createdAt };
 }
 
 /** Leaves out items that repeat a key, an identifier or an object of an earlier item. */

@@ -23,11 +23,12 @@ export async function reserveAddresses(
   transaction: Queryable,
   scope: Scope,
   requestId: string,
-  { ingress }: DeploymentSpec,
+  spec: DeploymentSpec,
+  skipped: readonly string[] = [],
 ): Promise<AddressTaken | null> {
   let first: AddressTaken | null = null;
   // All requests lock in the same order, so they can't deadlock.
-  const sorted = listAddresses(ingress).toSorted((a, b) => (a.address < b.address ? -1 : 1));
+  const sorted = listWanted(spec, skipped).toSorted((a, b) => (a.address < b.address ? -1 : 1));
   for (const wanted of sorted) {
     const { address } = wanted;
     // The update changes nothing. It locks the row, and returns it.
@@ -50,13 +51,18 @@ export async function checkAddresses(
   target: Queryable,
   scope: Scope,
   requestId: string,
-  { ingress }: DeploymentSpec,
+  spec: DeploymentSpec,
+  skipped: readonly string[] = [],
 ): Promise<AddressTaken | null> {
-  for (const wanted of listAddresses(ingress)) {
+  for (const wanted of listWanted(spec, skipped)) {
     const taken = await findHolder(target, scope, requestId, wanted);
     if (taken !== null) return taken;
   }
   return null;
+}
+
+function listWanted({ ingress }: DeploymentSpec, skipped: readonly string[]) {
+  return listAddresses(ingress).filter(({ address }) => !skipped.includes(address));
 }
 
 async function findHolder(

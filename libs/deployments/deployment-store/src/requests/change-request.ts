@@ -85,7 +85,10 @@ export async function recordPutKey(
 }
 
 /** Reads what `planPut` compares the body of a PUT with. */
-export async function readPutState(tx: Queryable, { current }: LockedRequest): Promise<PutState> {
+export async function readPutState(
+  tx: Queryable,
+  { current, waiting }: LockedRequest,
+): Promise<PutState> {
   type Row = SpecChange & Pick<Model.Revision, 'revision' | 'status'>;
   const { identifier, id } = current;
   // The revision that was applied last, and the open ones.
@@ -102,6 +105,7 @@ export async function readPutState(tx: Queryable, { current }: LockedRequest): P
   return {
     last: current.spec,
     hasFailed,
+    isWaiting: waiting !== null,
     failedRestart: hasFailed ? await findFailedRestart(tx, current, applied?.revision) : undefined,
     applied: applied?.spec ?? null,
     open: revisions.filter(({ status }) => status === RevisionStatus.Open),
@@ -186,8 +190,7 @@ export async function addRevision(
   const shortages = isDeletion ? [] : await listShortages(tx, locked, holder, input, change.spec);
   if (input.isDryRun) {
     const applied = await findApplied(tx, record);
-    const usage = { holder: holder.id, ...countIncrease(locked, isDeletion ? null : change.spec) };
-    return { kind: 'planned', request: current, input, change, applied, shortages, usage };
+    return { kind: 'planned', request: current, input, change, applied, shortages };
   }
   if (shortages[0] !== undefined) return shortages[0];
   if (holderId !== null && holderId !== holder.id)
@@ -217,7 +220,7 @@ async function listShortages(
   spec: DeploymentSpec,
 ): Promise<Shortage[]> {
   const check = input.isDryRun ? checkAddresses : reserveAddresses;
-  const address = await check(tx, input.scope, locked.record.id, spec);
+  const address = await check(tx, input.scope, locked.record.id, spec, input.handedOver);
   const quota = await checkQuota(tx, locked, holder, input, spec);
   return [address, quota].filter((each) => each !== null);
 }
@@ -241,14 +244,13 @@ async function checkQuota(
   return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded, spec };
 }
 
-/** @param spec null for a deletion */
-function countIncrease({ counted }: LockedRequest, spec: DeploymentSpec | null) {
-  if (spec === null) return { deployments: -counted.deployments, replicas: -counted.replicas };
+function countIncrease({ counted }: LockedRequest, spec: DeploymentSpec) {
   const replicas = countReplicasMax(spec) - counted.replicas;
   return { deployments: 1 - counted.deployments, replicas };
 }
 
-async function findApplied(
+/** The revision that a worker would compare the next one with. */
+export async function findApplied(
   tx: Queryable,
   { identifier, id }: RequestRecord,
 ): Promise<AppliedRevision | null> {

@@ -41,7 +41,7 @@ export async function explainRejection(
     const own = isInScope(input.scope, { userId: found.userId, namespace: found.namespace });
     return { kind: 'identifier-taken', ownRequest: own ? found.requestId : null };
   }
-  const taken = await checkAddresses(target, input.scope, input.id, input.spec);
+  const taken = await checkAddresses(target, input.scope, input.id, input.spec, input.handedOver);
   if (taken !== null) return taken;
   const exceeded = await findExceededQuota(target, getHolder(input), input, {
     deployments: 1,

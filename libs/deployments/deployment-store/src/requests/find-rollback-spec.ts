@@ -118,8 +118,8 @@ export async function wasApplied(
 
 /**
  * Reads the revision that a rollback starts from: the newest one that hasn't failed, and isn't a
- * deletion. `releasing` has the open revision whose release command has started. That revision and
- * all later ones don't count, because the rollback stops the command.
+ * deletion. `releasing` has the open revision whose release command has started, or that waits for
+ * its file. That revision and all later ones don't count, because the rollback stops it.
  *
  * `running` includes changes made outside of Windlass if the cluster shows this revision, or an
  * earlier one that was restored with kubectl. Otherwise, the join finds no row of `deployments`,
@@ -132,7 +132,7 @@ async function readNewestRevision(
   const [newest] = await tx.$queryRaw<NewestRevision[]>`
     WITH releasing AS (
       SELECT revision FROM revisions WHERE identifier = ${identifier} AND status = 'OPEN'
-         AND release IS NOT NULL
+         AND (release IS NOT NULL OR waits_for IS NOT NULL)
     )
     SELECT r.operation, d.health = 'Degraded' AS "isDegraded",
            (d.revision <> r.revision OR d.running_before_edits <> d.running) IS TRUE AS "isEdited",

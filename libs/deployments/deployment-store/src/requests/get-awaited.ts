@@ -1,10 +1,9 @@
 /** Reads what `?wait` needs to check whether its revision is still in effect. */
-import { type AwaitedRevision, type PutState, type Warning } from '@windlass/deployment-model';
+import type { Adopted, OwnRevision, Warning } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { fromJson } from '@windlass/postgres/sql';
-import { getAdopted } from './adopted.ts';
+import { fromJson, sql } from '@windlass/postgres/sql';
 import { findKey } from './change-request.ts';
-import { readObservedState } from './read-seen.ts';
+import { type ObservedStateRow, selectObservedState, toObservedState } from './read-seen.ts';
 import {
   type ListedRevisionRow,
   listedRevisionColumns,
@@ -24,24 +23,43 @@ export async function getAwaited(
   postgres: Postgres,
   request: RequestRecord,
   revision: number,
-): Promise<(ListedRevision & AwaitedRevision & Pick<PutState, 'seen'>) | null> {
-  const { prisma } = postgres;
-  const { id, identifier } = request;
-  type Row = ListedRevisionRow & { readonly patch: unknown };
-  const [[row], adopted] = await Promise.all([
-    prisma.$queryRaw<Row[]>`
-      SELECT ${listedRevisionColumns}, r.patch FROM revisions r
-       WHERE r.identifier = ${identifier} AND r.revision = ${revision} AND r.request_id = ${id}`,
-    getAdopted(postgres, identifier),
-  ]);
-  if (row === undefined) return null;
-  const seen = await readObservedState(
-    prisma,
-    { identifier, adopted },
-    request.revision,
-    lateReadingMs,
+): Promise<(ListedRevision & OwnRevision) | null> {
+  const found = await listAwaited(postgres, [{ request, revision }]);
+  return found.get(request.id) ?? null;
+}
+
+type AwaitedRow = ListedRevisionRow & {
+  readonly patch: unknown;
+  readonly adopted: Adopted | null;
+  readonly seen: ObservedStateRow | null;
+};
+
+/** Like `getAwaited`, for several requests. The result is by their IDs. */
+export async function listAwaited(
+  { hotPath }: Postgres,
+  wanted: readonly { readonly request: RequestRecord; readonly revision: number }[],
+): Promise<ReadonlyMap<string, ListedRevision & OwnRevision>> {
+  const input = wanted.map(({ request: { id, identifier, revision: newest }, revision }) => ({
+    id,
+    identifier,
+    newest,
+    revision,
+  }));
+  const rows = await hotPath.$queryRaw<AwaitedRow[]>`
+    SELECT ${listedRevisionColumns}, r.patch,
+           (SELECT adopted FROM identifiers WHERE identifier = i.identifier) AS adopted,
+           ${selectObservedState(sql`i.identifier`, sql`i.newest`, lateReadingMs)} AS seen
+      FROM jsonb_to_recordset(${JSON.stringify(input)}::jsonb)
+             AS i(id uuid, identifier text, newest bigint, revision bigint),
+           LATERAL (SELECT * FROM revisions
+                     WHERE identifier = i.identifier AND revision = i.revision AND request_id = i.id
+                    OFFSET 0) r`;
+  return new Map(
+    rows.map(({ patch, adopted, seen, ...row }) => {
+      const observed = toObservedState(seen, { identifier: row.identifier, adopted });
+      return [row.requestId, { ...toListedRevision(row), patch: fromJson(patch), seen: observed }];
+    }),
   );
-  return { ...toListedRevision(row), patch: fromJson(row.patch), seen };
 }
 
 export async function readWarnings(

@@ -13,6 +13,11 @@ type UsedSpec = {
 
 type HostUser = { readonly identifier: string; readonly namespace: string };
 
+/** Callers take turns until their transactions end. All teams share this lock. */
+export function lockHosts(tx: Queryable): Promise<void> {
+  return lockName(tx, 'specs');
+}
+
 /**
  * A deployment in these namespaces that has this host, or may still get it. Null if there is none.
  * Callers take turns, so add the revision in the same transaction.
@@ -22,7 +27,7 @@ export async function lockAndCheckHost(
   namespaces: readonly string[],
   host: string,
 ): Promise<HostUser | null> {
-  await lockName(tx, 'specs');
+  await lockHosts(tx);
   // The first step repeats the expression of `revisions_hosts_idx`, so it reads no other spec.
   const [row] = await tx.$queryRaw<HostUser[]>`
     WITH uses AS MATERIALIZED (

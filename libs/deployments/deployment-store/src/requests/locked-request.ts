@@ -23,6 +23,8 @@ export type LockedRequest = {
   /** The record, as the state machine sees it. */
   readonly state: RequestState;
   readonly current: CurrentRequest;
+  /** The spec of the newest revision, if that waits for other documents of its file. */
+  readonly waiting: DeploymentSpec | null;
   /** What currently counts for the quota. */
   readonly counted: { readonly deployments: number; readonly replicas: number };
   /** For whom it counts. Null once the identifier is released. */
@@ -37,7 +39,7 @@ export type LockedRequest = {
  *
  * The last statement always returns one row, even if the deployment was never observed or its
  * identifier is released. `base` is the spec that the next change builds on: the newest one that
- * hasn't failed. `fallbackSpec` is the one that was applied last.
+ * hasn't failed, and doesn't wait, because the next change cancels that one. `fallbackSpec` is the one that was applied last.
  */
 export async function lockRequest(
   client: Queryable,
@@ -53,7 +55,7 @@ export async function lockRequest(
              WHERE r.identifier = ${identifier} AND r.status = 'OPEN' AND r.request_id = ${id}) AS open,
            (SELECT r.spec FROM revisions r
              WHERE r.identifier = ${identifier} AND r.request_id = ${id} AND r.status <> 'FAILURE'
-               AND r.operation <> 'DELETE'
+               AND r.operation <> 'DELETE' AND r.waits_for IS NULL
              ORDER BY r.revision DESC
              LIMIT 1) AS base,
            (SELECT r.spec FROM revisions r
@@ -61,6 +63,9 @@ export async function lockRequest(
                AND r.operation <> 'DELETE'
              ORDER BY r.revision DESC
              LIMIT 1) AS "fallbackSpec",
+           EXISTS (SELECT FROM revisions r
+                    WHERE r.identifier = ${identifier} AND r.revision = ${record.revision}
+                      AND r.status = 'OPEN' AND r.waits_for IS NOT NULL) AS "isWaiting",
            jsonb_strip_nulls(d.running) AS running, (d.health = 'Missing') IS TRUE AS "isMissing",
            d.replicas AS "liveReplicas", x.replicas, x.counted, x.adopted,
            x.quota_holder AS "quotaHolder"
@@ -85,12 +90,17 @@ export async function lockRequest(
       isDeployed: adopted !== null || (held.base !== null && !held.isMissing),
       isCounted,
     },
+    waiting: held.isWaiting ? record.spec : null,
     counted: { deployments: Number(isCounted), replicas: held.replicas ?? 0 },
     holderId: held.quotaHolder,
   };
 }
 
-type HeldRow = { readonly open: number; readonly isMissing: boolean } & OuterJoined<
+type HeldRow = {
+  readonly open: number;
+  readonly isMissing: boolean;
+  readonly isWaiting: boolean;
+} & OuterJoined<
   Pick<Model.Identifier, 'replicas' | 'counted' | 'quotaHolder'> &
     Pick<CurrentRequest, 'adopted' | 'running' | 'liveReplicas' | 'fallbackSpec'> & {
       readonly base: DeploymentSpec;

@@ -4,12 +4,7 @@
  * lock the row, then read it.
  */
 
-import {
-  addAssumedUsage,
-  type Postgres,
-  type QuotaHolder,
-  type WriteContext,
-} from '@windlass/postgres';
+import type { Postgres, QuotaHolder } from '@windlass/postgres';
 import type { Queryable } from '@windlass/postgres/sql';
 import { lockUsers, sql } from '@windlass/postgres/sql';
 import type { ExceededQuota, Quota } from './requests.ts';
@@ -32,7 +27,7 @@ export const quotaWithin = sql`counted AS (
 )`;
 
 type Usage = { readonly deployments: number; readonly replicas: number };
-type QuotaContext = Pick<WriteContext, 'assumedUsage'> & { readonly quota: Quota };
+type QuotaContext = { readonly quota: Quota };
 
 /** The limits of this holder. A team's pods are limited by its ResourceQuota instead. */
 export function selectLimits(quota: Quota, holder: QuotaHolder): Quota {
@@ -70,8 +65,7 @@ export function listExceededQuotas(
   more: Usage,
 ): readonly ExceededQuota[] {
   const { deploymentsMax, replicasMax } = selectLimits(context.quota, holder);
-  const deployments = addAssumedUsage(context, holder, 'deployments', used.deployments);
-  const replicas = addAssumedUsage(context, holder, 'replicas', used.replicas);
+  const { deployments, replicas } = used;
   const team = holder.namespace !== null && { namespace: holder.namespace };
   const exceeded: ExceededQuota[] = [];
   if (isOver(deploymentsMax, deployments, more.deployments))

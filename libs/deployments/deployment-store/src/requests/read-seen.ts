@@ -7,7 +7,7 @@ import {
   Health,
   type PutState,
 } from '@windlass/deployment-model';
-import { type Queryable, toInterval } from '@windlass/postgres/sql';
+import { type Queryable, type Sql, sql, toInterval } from '@windlass/postgres/sql';
 import type { DeploymentRecord } from './requests.ts';
 
 /**
@@ -21,19 +21,31 @@ export async function readObservedState(
   revision: number | bigint,
   graceMs: number,
 ): Promise<PutState['seen']> {
-  // A revision can finish just before its result is observed, and the row then still has the old
-  // state. So the row only counts if it has that revision, or was written after the revision
-  // finished.
-  const [seen] = await client.$queryRaw<ObservedStateRow[]>`
-    SELECT d.health, d.running, d.running_before_edits AS "beforeEdits", d.labels,
-           d.outside_changes AS "outsideChanges"
-      FROM deployments d
-      JOIN revisions r ON r.identifier = d.identifier AND r.revision = ${revision}
-     WHERE d.identifier = ${names.identifier} AND NOT d.tombstone
-       AND (d.revision >= r.revision
-            OR (d.synced_at > r.ended_at
-                AND clock_timestamp() >= r.ended_at + ${toInterval(graceMs)}))`;
-  if (seen === undefined) return null;
+  const selected = selectObservedState(sql`${names.identifier}`, sql`${revision}`, graceMs);
+  const [{ seen }] = await client.$queryRaw<[{ seen: ObservedStateRow | null }]>`
+    SELECT ${selected} AS seen`;
+  return toObservedState(seen, names);
+}
+
+/**
+ * SQL: an ObservedStateRow, or null. A revision can finish just before its result is observed, and
+ * the row then still has the old state. So the row only counts if it has that revision, or was
+ * written after the revision finished.
+ */
+export const selectObservedState = (identifier: Sql, revision: Sql, graceMs: number): Sql => sql`(
+  SELECT jsonb_build_object('health', d.health, 'running', d.running, 'beforeEdits', d.running_before_edits,
+                            'labels', d.labels, 'outsideChanges', d.outside_changes)
+    FROM deployments d
+    JOIN revisions s ON s.identifier = d.identifier AND s.revision = ${revision}
+   WHERE d.identifier = ${identifier} AND NOT d.tombstone
+     AND (d.revision >= s.revision
+          OR (d.synced_at > s.ended_at AND clock_timestamp() >= s.ended_at + ${toInterval(graceMs)})))`;
+
+export function toObservedState(
+  seen: ObservedStateRow | null,
+  names: DeploymentNames,
+): PutState['seen'] {
+  if (seen === null) return null;
   return {
     isMissing: seen.health === Health.Missing,
     container: containerName(names),
@@ -44,5 +56,5 @@ export async function readObservedState(
   };
 }
 
-type ObservedStateRow = Pick<DeploymentRecord, 'health' | 'labels' | 'outsideChanges'> &
+export type ObservedStateRow = Pick<DeploymentRecord, 'health' | 'labels' | 'outsideChanges'> &
   Record<'running' | 'beforeEdits', Partial<DeploymentSpec> | null>;

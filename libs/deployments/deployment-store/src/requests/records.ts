@@ -48,6 +48,9 @@ export type ListedRevisionRow = Omit<
 
 export const restoredRevisionColumn = sql`(r.patch #>> '{restores,revision}')::int AS "restoredRevision"`;
 
+/** A revision that has failed while it waited keeps its prerequisites. */
+const waitsForColumn = sql`CASE WHEN r.status = 'OPEN' THEN r.waits_for END AS "waitsFor"`;
+
 /** The columns of ListedRevisionRow, for SQL on revisions as r. */
 export const listedRevisionColumns = sql`
   r.identifier, r.revision, r.request_id AS "requestId", r.operation, r.status, r.spec,
@@ -57,7 +60,7 @@ export const listedRevisionColumns = sql`
   ) AS healthy,
   r.healthy AS "wasHealthy", CASE WHEN r.operation = 'RESTART' THEN r.patch END AS "restartPatch",
   r.error_code AS "errorCode", r.error_message AS "errorMessage", r.error_facts AS "errorFacts",
-  r.attempts, r.release,
+  r.attempts, r.release, ${waitsForColumn},
   r.created_by AS "createdBy", r.created_at AS "createdAt", r.ended_at AS "endedAt",
   ${restoredRevisionColumn}, r.warnings, r.accepted_risk AS "acceptedRisk", ${degradedColumn},
   (SELECT p.spec FROM revisions p
@@ -76,6 +79,7 @@ export function toListedRevision(stored: ListedRevisionRow): ListedRevision {
     status: oneOf(RevisionStatus, row.status),
     spec: fromJson(row.spec),
     release: fromJson(row.release),
+    waitsFor: fromJson(row.waitsFor),
     degraded: fromJson(row.degraded),
     warnings: toWarnings(row.warnings),
     error: toRevisionError({ errorCode, errorMessage, errorFacts }),

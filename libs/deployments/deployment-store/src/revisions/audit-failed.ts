@@ -10,6 +10,8 @@ const explainedCodes: readonly RevisionCode[] = [
   'policy-violation',
   'unsafe-change',
   'foreign-object',
+  'prerequisite-failed',
+  'superseded',
 ];
 
 /** SQL: adds the entries. @param failed a query for the rows of `revisions` that have just failed */

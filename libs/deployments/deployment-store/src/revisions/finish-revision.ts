@@ -14,6 +14,7 @@ import type { Postgres } from '@windlass/postgres';
 import {
   createStatementBatcher,
   limitItems,
+  type Queryable,
   type RawQueryable,
   sql,
   toSanitizedJson,
@@ -58,19 +59,24 @@ async function finishItems(
 }
 
 function finishFailed(prisma: Postgres['prisma'], item: FinishInput): Promise<FinishOutcome> {
-  return prisma.$transaction(async (client) => {
+  return prisma.$transaction(async (tx) => {
     // `rebaseOpen` needs the request's lock, which `finishRevisions` only takes for the newest
     // revision. Like a change, this transaction takes that lock first.
-    await client.$executeRaw`
+    await tx.$executeRaw`
       SELECT id FROM deployment_requests WHERE id = ${item.lease.request} FOR NO KEY UPDATE`;
-    const [outcome = { kind: 'lost' }] = await finishTogether(client, [item]);
-    if (outcome.kind === 'lost') return outcome;
-    const { identifier, revision } = item.lease;
-    const failed = sql`SELECT * FROM revisions WHERE identifier = ${identifier} AND revision = ${revision}`;
-    await client.$executeRaw(auditFailedRevisions(failed));
-    await rebaseOpen(client, item.lease);
-    return outcome;
+    return failRevision(tx, item);
   });
+}
+
+/** The caller must hold the request's lock. */
+export async function failRevision(tx: Queryable, item: FinishInput): Promise<FinishOutcome> {
+  const [outcome = { kind: 'lost' }] = await finishTogether(tx, [item]);
+  if (outcome.kind === 'lost') return outcome;
+  const { identifier, revision } = item.lease;
+  const failed = sql`SELECT * FROM revisions WHERE identifier = ${identifier} AND revision = ${revision}`;
+  await tx.$executeRaw(auditFailedRevisions(failed));
+  await rebaseOpen(tx, item.lease);
+  return outcome;
 }
 
 async function finishTogether(

@@ -9,7 +9,7 @@ import {
 } from '@windlass/deployment-model';
 import { type Model, type Queryable } from '@windlass/postgres/sql';
 import { system } from '../observed/reopen-revision.ts';
-import type { LeasedRevision } from './revisions.ts';
+import type { Lease, LeasedRevision } from './revisions.ts';
 
 type RebasedRevision = { readonly revision: number; readonly spec: DeploymentSpec };
 
@@ -25,7 +25,7 @@ type Rebase = {
  * Removes the failed change from the request's open revisions, and corrects the quota, which counts
  * what exists and what may still be created. The caller must hold the request's lock.
  */
-export async function rebaseOpen(client: Queryable, failed: LeasedRevision): Promise<void> {
+export async function rebaseOpen(client: Queryable, failed: Lease): Promise<void> {
   const rows = await readEffectiveRevisions(client, failed);
   const rebase = planRebase(rows);
   await saveRebase(client, failed, rebase);
@@ -35,7 +35,7 @@ export async function rebaseOpen(client: Queryable, failed: LeasedRevision): Pro
 /** Adds an entry for each revision whose images or Secrets are no longer those that the trail names. */
 async function auditRebase(
   client: Queryable,
-  { identifier, namespace, revision: failed }: LeasedRevision,
+  { identifier, namespace, revision: failed }: Lease,
   rows: readonly Row[],
   { rebased }: Rebase,
 ): Promise<void> {
@@ -51,7 +51,7 @@ async function auditRebase(
 /** The last applied revision, the open ones, and a dead letter that may have been applied. */
 function readEffectiveRevisions(
   client: Queryable,
-  { identifier, request }: LeasedRevision,
+  { identifier, request }: Lease,
 ): Promise<readonly Row[]> {
   return client.$queryRaw<Row[]>`
     SELECT r.revision, r.operation, r.status, r.spec, r.patch
@@ -97,7 +97,7 @@ function planRebase(rows: readonly Row[]): Rebase {
  */
 async function saveRebase(
   client: Queryable,
-  { identifier, request }: LeasedRevision,
+  { identifier, request }: Lease,
   { rebased, replicas, isCounted }: Rebase,
 ): Promise<void> {
   await client.$executeRaw`

@@ -56,8 +56,14 @@ export type LeaseOutcome =
       readonly lastError: RevisionError | null;
     };
 
+/** Identifies a revision and its lease. */
+export type Lease = Pick<
+  LeasedRevision,
+  'identifier' | 'namespace' | 'request' | 'revision' | 'attempt'
+>;
+
 export type FinishInput = {
-  readonly lease: LeasedRevision;
+  readonly lease: Lease;
   readonly outcome:
     | { readonly kind: 'success' }
     | {

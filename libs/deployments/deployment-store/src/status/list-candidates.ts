@@ -5,19 +5,21 @@
 import type { DeploymentFacts } from '@windlass/deployment-model/diagnosis';
 import type { FilteredScope, Postgres } from '@windlass/postgres';
 import { inFilter } from '@windlass/postgres/sql';
+import { selectUnfinishedFile } from '../files/unfinished-files.ts';
 import { deploymentHiddenFrom } from '../requests/deployment-record.ts';
 
 type Observed = NonNullable<DeploymentFacts['deployment']>;
 type Row = DeploymentFacts['request'] &
   Pick<DeploymentFacts, 'deadLetter'> &
+  Required<Pick<DeploymentFacts, 'unfinishedFile'>> &
   (Observed | { readonly health: null }) &
   (Omit<DeploymentFacts['revisions'][number], 'status'> | { readonly createdAt: null });
 
 /**
  * Deployments that may have a problem, with the few fields that the model needs to decide.
  *
- * `candidates` collects identifiers from three sources: an unusual row in `deployments`, a failed
- * request, and an open revision. Each source has a partial index, so that PostgreSQL needn't read
+ * `candidates` collects identifiers from four sources: an unusual row in `deployments`, a failed
+ * request, an open revision, and a cancelled part of a file. Each source has a partial index, so that PostgreSQL needn't read
  * healthy deployments. The SELECT then adds each identifier's current request, observed state,
  * oldest open revision and dead letter.
  */
@@ -27,7 +29,7 @@ export async function listCandidates(
 ): Promise<readonly DeploymentFacts[]> {
   const rows = await hotPath.$queryRaw<Row[]>`
     WITH oldest_open AS (
-      SELECT DISTINCT ON (identifier) identifier, operation, created_at, release,
+      SELECT DISTINCT ON (identifier) identifier, operation, created_at, release, waits_for,
              CASE WHEN release IS NOT NULL THEN (spec -> 'release') - '{command,args,resources}'::text[] END AS command
         FROM revisions WHERE status = 'OPEN' ORDER BY identifier, revision
     ), candidates AS (
@@ -39,6 +41,8 @@ export async function listCandidates(
       SELECT identifier FROM deployment_requests q WHERE status = 'FAILURE' AND ${inFilter('q', scope)}
       UNION
       SELECT identifier FROM oldest_open
+      UNION
+      SELECT identifier FROM file_members WHERE cancelled_at IS NOT NULL
     )
     SELECT DISTINCT ON (q.identifier)
            q.identifier, q.namespace, q.type, q.status, q.dead_lettered AS "deadLettered",
@@ -46,6 +50,7 @@ export async function listCandidates(
            d.health, d.health_reason AS "healthReason", d.health_since AS "healthSince", d.replicas,
            d.down_since AS "downSince", d.rollout_since AS "rolloutSince",
            d.ready_replicas AS "readyReplicas", o.operation, o.created_at AS "createdAt",
+           o.waits_for AS "waitsFor", ${selectUnfinishedFile} AS "unfinishedFile",
            o.release, jsonb_strip_nulls(jsonb_build_object('release', o.command)) AS spec,
            coalesce(d.cron_job_results, '[]') AS jobs, d.drift, d.warnings, l.id AS "deadLetter"
       FROM candidates c
@@ -63,5 +68,6 @@ export async function listCandidates(
     deployment: row.health === null ? null : row,
     revisions: row.createdAt === null ? [] : [{ ...row, status: 'OPEN' }],
     deadLetter: row.deadLetter,
+    unfinishedFile: row.unfinishedFile,
   }));
 }

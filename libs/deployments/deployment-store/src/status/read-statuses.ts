@@ -10,6 +10,7 @@ import {
   sql,
   toInterval,
 } from '@windlass/postgres/sql';
+import { selectUnfinishedFile } from '../files/unfinished-files.ts';
 import {
   type DeploymentRow,
   deploymentColumns,
@@ -38,13 +39,14 @@ export async function readStatuses(
   identifiers: readonly string[],
 ): Promise<readonly DeploymentStatus[]> {
   if (identifiers.length === 0) return [];
-  type Row = Model.RequestRow & Pick<DeploymentStatus, 'deadLetter' | 'adopted'>;
+  type Row = Model.RequestRow & Pick<DeploymentStatus, 'deadLetter' | 'adopted' | 'unfinishedFile'>;
   const selected = sql`
     SELECT ${requestColumns},
            (SELECT l.id FROM dead_letters l
              WHERE q.status = 'FAILURE' AND l.identifier = q.identifier AND l.revision = q.revision
              LIMIT 1) AS "deadLetter",
-           (SELECT x.adopted FROM identifiers x WHERE x.identifier = q.identifier) AS adopted
+           (SELECT x.adopted FROM identifiers x WHERE x.identifier = q.identifier) AS adopted,
+           ${selectUnfinishedFile} AS "unfinishedFile"
       FROM request_records q
      WHERE q.id = ANY(ARRAY(
              SELECT x.request_id FROM identifiers x
@@ -71,7 +73,7 @@ export async function readStatuses(
       FROM unnest(${names}::text[], ${ids}::uuid[]) AS selected (identifier, request_id),
            LATERAL (${limitBytes(history, { bytesMax: bytesEach })}) newest
      ORDER BY newest.revision DESC`;
-  return requests.map(({ deadLetter, adopted, ...request }) => {
+  return requests.map(({ deadLetter, adopted, unfinishedFile = null, ...request }) => {
     const isOwn = ({ identifier }: { identifier: string }) => identifier === request.identifier;
     const observed = deployments.filter(isOwn).map(({ exitCode, unhealthySince, ...row }) => ({
       exitCode,
@@ -83,6 +85,7 @@ export async function readStatuses(
       revisions: revisions.filter(isOwn).map(toListedRevision),
       deadLetter,
       adopted,
+      unfinishedFile,
       ...(observed[0] ?? { exitCode: null, deployment: null }),
     };
   });

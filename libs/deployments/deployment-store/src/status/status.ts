@@ -12,7 +12,7 @@ export type DeploymentCounts = {
 
 export type DeploymentStatus = Pick<
   DeploymentDetails,
-  'adopted' | 'exitCode' | 'unhealthySince'
+  'adopted' | 'exitCode' | 'unfinishedFile' | 'unhealthySince'
 > & {
   readonly request: RequestRecord;
   /** Null until it is observed in the cluster. */

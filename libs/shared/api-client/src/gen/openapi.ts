@@ -1213,6 +1213,50 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/files": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Apply deployments and databases together
+         * @description Accepts all documents or none, and then finishes them without the client. Each needs the same role as its PUT. A rejection lists the problems of all documents: in `errors`, and with their codes in `documents`. A 503 with `checked: false` has accepted nothing, because the cluster could not check the file.
+         *
+         *     Lowest role in a team's namespace: deployer.
+         */
+        post: operations["applyFile"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/files/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Get the progress of a file
+         * @description You must be able to read all its documents. A file is kept for at least 30 days.
+         *
+         *     Lowest role in a team's namespace: reader.
+         */
+        get: operations["getFile"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/secrets/{namespace}": {
         parameters: {
             query?: never;
@@ -2597,7 +2641,6 @@ export interface components {
                 /** @description Seconds until the command is stopped; one hour by default. */
                 timeoutSeconds?: number;
             }[];
-            earlier?: components["schemas"]["EarlierChanges"];
         };
         /**
          * @description A JSON merge patch (RFC 7396) of the spec: null removes a field, and lists are replaced as a whole. You can repeat identifier and namespace, but not change them.
@@ -3113,8 +3156,11 @@ export interface components {
                  *     - `earlier-change-failed`: It is incomplete without an earlier change, which has failed.
                  *     - `release-paused`: It needs a release, but the rollout is paused.
                  *     - `release-stopped`: A later rollback, deletion or unadoption has stopped its release.
+                 *     - `superseded`: A later revision was made while it waited for other documents of its file.
+                 *     - `address-taken`: Another deployment has taken its host and path while it waited.
                  *     - `release-failed`: Its release command has failed.
                  *     - `release-running`: The release of an earlier revision was still running.
+                 *     - `prerequisite-failed`: A document of its file that it waited for has failed, or took too long.
                  *     - `database-not-ready`: A database's operator had not created the credentials.
                  *     - `kubernetes-unavailable`: Kubernetes has failed to handle the requests.
                  *     - `object-contended`: The object has changed too often to be updated.
@@ -3210,7 +3256,7 @@ export interface components {
                  */
                 outcome: "applied" | "failed" | "healthy" | "degraded" | "suspended" | "drifted" | "unverified" | "deleted" | "superseded" | "timeout" | "interrupted";
                 /**
-                 * @description Only with the outcome `failed`: why the awaited revision has failed. Later versions can add codes. These codes are rejections of valid input: unsafe-change, policy-violation, refused-by-kubernetes, foreign-object, object-missing, object-changed, object-terminating, autoscaled, volume-claim-conflict, locks-unavailable, records-outdated, earlier-change-failed, release-paused, release-stopped.
+                 * @description Only with the outcome `failed`: why the awaited revision has failed. Later versions can add codes. These codes are rejections of valid input: unsafe-change, policy-violation, refused-by-kubernetes, foreign-object, object-missing, object-changed, object-terminating, autoscaled, volume-claim-conflict, locks-unavailable, records-outdated, earlier-change-failed, release-paused, release-stopped, superseded, address-taken.
                  *
                  *     - `unsafe-change`: The preflight check has found a risk that was not accepted.
                  *     - `policy-violation`: The policy forbids it.
@@ -3226,15 +3272,18 @@ export interface components {
                  *     - `earlier-change-failed`: It is incomplete without an earlier change, which has failed.
                  *     - `release-paused`: It needs a release, but the rollout is paused.
                  *     - `release-stopped`: A later rollback, deletion or unadoption has stopped its release.
+                 *     - `superseded`: A later revision was made while it waited for other documents of its file.
+                 *     - `address-taken`: Another deployment has taken its host and path while it waited.
                  *     - `release-failed`: Its release command has failed.
                  *     - `release-running`: The release of an earlier revision was still running.
+                 *     - `prerequisite-failed`: A document of its file that it waited for has failed, or took too long.
                  *     - `database-not-ready`: A database's operator had not created the credentials.
                  *     - `kubernetes-unavailable`: Kubernetes has failed to handle the requests.
                  *     - `object-contended`: The object has changed too often to be updated.
                  *     - `attempts-used-up`: The worker has crashed in each attempt.
                  * @enum {string}
                  */
-                code?: "unsafe-change" | "policy-violation" | "refused-by-kubernetes" | "foreign-object" | "object-missing" | "object-changed" | "object-terminating" | "autoscaled" | "volume-claim-conflict" | "locks-unavailable" | "records-outdated" | "earlier-change-failed" | "release-paused" | "release-stopped" | "release-failed" | "release-running" | "database-not-ready" | "kubernetes-unavailable" | "object-contended" | "attempts-used-up";
+                code?: "unsafe-change" | "policy-violation" | "refused-by-kubernetes" | "foreign-object" | "object-missing" | "object-changed" | "object-terminating" | "autoscaled" | "volume-claim-conflict" | "locks-unavailable" | "records-outdated" | "earlier-change-failed" | "release-paused" | "release-stopped" | "superseded" | "address-taken" | "release-failed" | "release-running" | "prerequisite-failed" | "database-not-ready" | "kubernetes-unavailable" | "object-contended" | "attempts-used-up";
                 /** @description The deployment's health, if known. */
                 health?: string;
                 /** @description Why it has that health. */
@@ -3629,8 +3678,11 @@ export interface components {
                  *     - `earlier-change-failed`: It is incomplete without an earlier change, which has failed.
                  *     - `release-paused`: It needs a release, but the rollout is paused.
                  *     - `release-stopped`: A later rollback, deletion or unadoption has stopped its release.
+                 *     - `superseded`: A later revision was made while it waited for other documents of its file.
+                 *     - `address-taken`: Another deployment has taken its host and path while it waited.
                  *     - `release-failed`: Its release command has failed.
                  *     - `release-running`: The release of an earlier revision was still running.
+                 *     - `prerequisite-failed`: A document of its file that it waited for has failed, or took too long.
                  *     - `database-not-ready`: A database's operator had not created the credentials.
                  *     - `kubernetes-unavailable`: Kubernetes has failed to handle the requests.
                  *     - `object-contended`: The object has changed too often to be updated.
@@ -3845,69 +3897,6 @@ export interface components {
                 issuerNote: string | null;
             };
         };
-        /** @description What changes would leave in one namespace. */
-        DryRunEffects: {
-            /** @description The namespace. */
-            namespace: string;
-            /** @description The volume claims that would be created or changed. */
-            claims: {
-                /** @description Its name. */
-                name: string;
-                /** @description Such as 10Gi. */
-                size: string;
-                /** @description Its class. */
-                storageClassName?: string;
-                /**
-                 * @description Its access mode.
-                 * @enum {string}
-                 */
-                accessMode?: "ReadWriteOnce" | "ReadWriteMany";
-                /** @description Whether it would be created. */
-                isNew: boolean;
-            }[];
-            /** @description The accounts that would be created. */
-            serviceAccounts: string[];
-            /** @description The changed Deployments with claims. */
-            claimUsers: {
-                /** @description The name of a Deployment. */
-                name: string;
-                isRunning: boolean;
-                /** @description The claims that it would mount. */
-                claims: string[];
-            }[];
-            /** @description The use of the ResourceQuotas. */
-            quotaIncreases: {
-                /** @description As in a ResourceQuota, such as `requests.memory`. */
-                resource: string;
-                /** @description In billionths of its unit. Negative if room would be freed. */
-                nanos: string;
-            }[];
-            /** @description The use of Windlass's own quotas. */
-            usageChanges: {
-                /** @description Whose quota it is: a user's ID, or `@` and a team's namespace. */
-                holder: string;
-                /** @description Negative for a deletion. */
-                deployments?: number;
-                /** @description Negative for scaling down. */
-                replicas?: number;
-                /** @description New databases. */
-                databases?: number;
-                /** @description The volumes of databases. */
-                storageBytes?: number;
-            }[];
-        };
-        /** @description Only with dryRun: the changes that would be made before this one. The dry run assumes that they have been made. */
-        EarlierChanges: {
-            /** @description The last `effects` of each namespace. */
-            effects: components["schemas"]["DryRunEffects"][];
-            /** @description The databases that would be created. */
-            newDatabases: {
-                /** @description As a variable would name it, or with its namespace. */
-                name: string;
-                /** @description False if it is restored, or has kept data. */
-                isEmpty: boolean;
-            }[];
-        };
         /** @description The result of a dry run. Nothing was changed. */
         DryRun: {
             /** @description True if the same request without dryRun would be accepted. */
@@ -3926,7 +3915,6 @@ export interface components {
                  */
                 risk?: "outage" | "data-loss" | "data-swap" | "host-swap" | "port-swap";
             }[];
-            effects?: components["schemas"]["DryRunEffects"];
             /** @description What would change in the spec. */
             changes: {
                 /** @description Such as `image` or `env.DB_URL`. */
@@ -6203,7 +6191,6 @@ export interface components {
                 store?: string;
                 archive?: string;
             };
-            earlier?: components["schemas"]["EarlierChanges"];
         };
         /** @description The database, and its operations in order. */
         DatabaseWithOperations: {
@@ -6243,7 +6230,6 @@ export interface components {
                  */
                 operation?: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "set-extensions" | "set-access" | "rotate-credentials" | "rotate-read-only-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt";
             }[];
-            effects?: components["schemas"]["DryRunEffects"];
             /** @description Problems that don't stop the change. */
             warnings?: {
                 /**
@@ -6400,6 +6386,243 @@ export interface components {
                  */
                 action: "fix" | "report" | "ignore" | "adopt";
                 reason: string;
+            }[];
+        };
+        /**
+         * @description Deployments and databases that are released together.
+         * @example {
+         *       "documents": [
+         *         {
+         *           "kind": "deployment",
+         *           "name": "api",
+         *           "body": {
+         *             "image": "shop/api:2.4"
+         *           }
+         *         },
+         *         {
+         *           "kind": "deployment",
+         *           "name": "web",
+         *           "body": {
+         *             "image": "shop/web:2.4"
+         *           },
+         *           "dependsOn": [
+         *             "api"
+         *           ]
+         *         }
+         *       ]
+         *     }
+         */
+        ApplyFile: {
+            documents: {
+                /**
+                 * @description What the document describes.
+                 * @enum {string}
+                 */
+                kind: "deployment" | "database";
+                /** @description As in the path of its PUT. */
+                name: string;
+                /** @description As in its PUT: a PutDeploymentRequest or a PutDatabase. */
+                body: {
+                    [key: string]: unknown;
+                };
+                /** @description The documents that must be healthy before this deployment changes. They must be applied together with it. */
+                dependsOn?: string[];
+                /** @description A stable name for the file that has it, such as `shop/deploy/web.yaml`. */
+                source?: string;
+            }[];
+            /** @description The sources whose documents are all in this request. Their other deployments are `leftovers`. Default: those of the documents. */
+            sources?: string[];
+            /** @description Accepts the file even if the cluster can't check it now. */
+            allowUnchecked?: boolean;
+            /** @description In a preview: whether cron jobs run, in this and all later changes. Default: as before, and false in a new preview. */
+            runJobs?: boolean;
+            /** @description Only with dryRun: their hosts and their part of the quotas count as free. */
+            assumeDeleted?: string[];
+        };
+        /** @description Another document of the file that a deployment waits for. */
+        Prerequisite: {
+            /** @description The position of the document in the request, from 0. */
+            index: number;
+            /**
+             * @description What the document describes.
+             * @enum {string}
+             */
+            kind: "deployment" | "database";
+            /** @description As it is stored: `web` or `web.shop`. */
+            name: string;
+            /**
+             * @description healthy includes a deployment without replicas, and a degraded database.
+             * @enum {string}
+             */
+            until: "applied" | "healthy";
+            /**
+             * @description Later versions may add reasons.
+             *
+             *     - `database`: It may use that database.
+             *     - `release`: That deployment runs a release command.
+             *     - `object`: That deployment creates its volume claim or service account.
+             *     - `host`: That deployment gives up its host.
+             *     - `claim`: That deployment stops mounting its volume claim.
+             *     - `dependsOn`: Its `dependsOn` names that document.
+             *     - `quota`: The ResourceQuota has no room for both rollouts.
+             * @enum {string}
+             */
+            reason: "database" | "release" | "object" | "host" | "claim" | "dependsOn" | "quota";
+        };
+        /** @description A deployment that an earlier apply of the same source had, and this one lacks. It keeps running. */
+        Leftover: {
+            /** @description As it is stored: `web` or `web.shop`. */
+            name: string;
+            namespace: string;
+            /** @description Where it was last applied from. */
+            source: string;
+            /** @description What you can do next, in the recommended order. */
+            next: components["schemas"]["NextStep"][];
+        };
+        /** @description The result of a dry run. Nothing was changed. */
+        FileDryRun: {
+            /** @description True if no document has a problem. */
+            valid: boolean;
+            /** @description False if the cluster was unavailable for the check. */
+            checked: boolean;
+            leftovers: components["schemas"]["Leftover"][];
+            /** @description Databases first, and then deployments in the order of their waits. */
+            documents: {
+                /** @description The position of the document in the request, from 0. */
+                index: number;
+                /**
+                 * @description What the document describes.
+                 * @enum {string}
+                 */
+                kind: "deployment" | "database";
+                /** @description As it is stored: `web` or `web.shop`. */
+                name: string;
+                namespace: string;
+                /** @description Whether the file adds a revision, an operation or a setting. */
+                changed: boolean;
+                waitsFor: components["schemas"]["Prerequisite"][];
+                /** @description Problems that don't stop the change. */
+                warnings: (components["schemas"]["DeploymentWarning"] | {
+                    /**
+                     * @description What it is about. Later versions may add codes.
+                     *
+                     *     - `not-checked`: The cluster was unavailable during a dry run, and may still reject the change.
+                     *     - `smaller-than-source`: The volumes of a restore are smaller than those of the backup's database.
+                     *     - `subscriptions-stopped`: A restored copy runs no logical subscriptions or pg_cron jobs until a `reconfigure` resumes them.
+                     * @enum {string}
+                     */
+                    code: "not-checked" | "smaller-than-source" | "subscriptions-stopped";
+                    /** @description For people. Its wording can change. */
+                    message: string;
+                })[];
+                /** @description The cron jobs that its preview suspends. */
+                suspendedJobs?: string[];
+                /** @description Whether it would be created. */
+                isNew: boolean;
+                /** @description If so, no pod would run the change. */
+                isPaused: boolean;
+                /** @description What it would wait for, for people. Otherwise empty. */
+                message: string;
+                problems: {
+                    /** @description The code with which the real change would be rejected, in a problem document or in `waited.code`. `permission-missing`: the cluster does not allow the dry run itself. */
+                    code: string;
+                    /** @description The invalid field, if there is one. */
+                    field: string | null;
+                    message: string;
+                    /** @description What you can do next, in the recommended order. */
+                    next?: components["schemas"]["NextStep"][];
+                }[];
+                /** @description That of its PUT. Null if it is rejected, or wasn't checked. */
+                result: components["schemas"]["DryRun"] | components["schemas"]["DatabaseDryRun"] | null;
+            }[];
+        };
+        /** @description An accepted file, and its progress. */
+        AppliedFile: {
+            /** Format: uuid */
+            id: string;
+            /** @description The X-Request-ID with which it was accepted. */
+            requestId: string;
+            userId: string;
+            /**
+             * @description As it is now. succeeded: all documents are `done`. failed: one has `failed`, and those that do not wait for it continue.
+             * @enum {string}
+             */
+            state: "progressing" | "succeeded" | "failed";
+            /**
+             * Format: date-time
+             * @description When it was accepted.
+             */
+            createdAt: string;
+            /**
+             * Format: date-time
+             * @description When it first succeeded.
+             */
+            succeededAt: string | null;
+            /** @description False if the cluster was unavailable for the check. */
+            checked: boolean;
+            leftovers: components["schemas"]["Leftover"][];
+            /** @description Databases first, and then deployments in the order of their waits. */
+            documents: {
+                /** @description The position of the document in the request, from 0. */
+                index: number;
+                /**
+                 * @description What the document describes.
+                 * @enum {string}
+                 */
+                kind: "deployment" | "database";
+                /** @description As it is stored: `web` or `web.shop`. */
+                name: string;
+                namespace: string;
+                /** @description Whether the file adds a revision, an operation or a setting. */
+                changed: boolean;
+                waitsFor: components["schemas"]["Prerequisite"][];
+                /** @description Problems that don't stop the change. */
+                warnings: (components["schemas"]["DeploymentWarning"] | {
+                    /**
+                     * @description What it is about. Later versions may add codes.
+                     *
+                     *     - `not-checked`: The cluster was unavailable during a dry run, and may still reject the change.
+                     *     - `smaller-than-source`: The volumes of a restore are smaller than those of the backup's database.
+                     *     - `subscriptions-stopped`: A restored copy runs no logical subscriptions or pg_cron jobs until a `reconfigure` resumes them.
+                     * @enum {string}
+                     */
+                    code: "not-checked" | "smaller-than-source" | "subscriptions-stopped";
+                    /** @description For people. Its wording can change. */
+                    message: string;
+                })[];
+                /** @description The cron jobs that its preview suspends. */
+                suspendedJobs?: string[];
+                /**
+                 * @description As it is now.
+                 *
+                 *     - `waiting`: It waits for other documents.
+                 *     - `applying`: A worker applies it, runs its release command, or runs its operations.
+                 *     - `starting`: It is applied, and not healthy yet.
+                 *     - `unhealthy`: This file hasn't changed it, and it is not healthy. It may still recover.
+                 *     - `done`: It runs as the document describes.
+                 *     - `failed`: It has failed, is paused, or was replaced by a later change.
+                 * @enum {string}
+                 */
+                state: "waiting" | "applying" | "starting" | "unhealthy" | "done" | "failed";
+                /** @description Its progress, for people. Its wording can change. */
+                message: string;
+                /** @description Only for a deployment. */
+                versions?: {
+                    /** @description The revision that has the document's spec. */
+                    revision: number;
+                    /** @description The revision that was applied last. Null if none was. */
+                    appliedRevision: number | null;
+                    /** @description The image of that revision. */
+                    appliedImage: string | null;
+                    /** @description The revision that undoes the file, and any unsuccessful files just before it. Null if the deployment is new or unchanged, or a later file has it. */
+                    earlierRevision: number | null;
+                    /** @description Whether a later file has this deployment too. */
+                    isInLaterFile: boolean;
+                };
+                /** @description The ID of the database's operation that has failed. */
+                failedOperation?: string;
+                /** @description That of its PUT, as it is now. A request has `waited` once it has an outcome. */
+                result: components["schemas"]["DeploymentRequest"] | components["schemas"]["DatabaseWithOperations"];
             }[];
         };
         /** @description The usage of a deployment or database over time. */
@@ -14388,6 +14611,231 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            410: components["responses"]["preview-closed"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            504: components["responses"]["deadline"];
+        };
+    };
+    applyFile: {
+        parameters: {
+            query?: {
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                acceptRisk?: string;
+                /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
+                dryRun?: "server";
+            };
+            header?: {
+                /** @description ID for safe retries: the same ID makes the change only once. Default: generated by the server. */
+                "X-Request-ID"?: string;
+                /** @description The same as X-Request-ID. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ApplyFile"];
+            };
+        };
+        responses: {
+            /** @description Nothing to change, or a retry. With dryRun: what would happen. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AppliedFile"] | components["schemas"]["FileDryRun"];
+                };
+            };
+            /** @description Accepted. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AppliedFile"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. malformed-body: The body could not be read. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: Authentication required. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description forbidden: Permission denied. quota-exceeded: Quota exceeded. */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            /** @description conflict: The request conflicts with the current state. identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. refused-by-kubernetes: Kubernetes has rejected the request. foreign-object: The object belongs to another tool. */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            410: components["responses"]["preview-closed"];
+            /** @description body-too-large: The body is too large. */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            414: components["responses"]["uri-too-long"];
+            /** @description unsupported-media-type: The media type is not supported. */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            417: components["responses"]["expectation-failed"];
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            504: components["responses"]["deadline"];
+        };
+    };
+    getFile: {
+        parameters: {
+            query?: {
+                /** @description Delays the response while the state is `progressing`. */
+                wait?: "rollout";
+                /** @description Maximum time to wait. The request continues after that. */
+                timeoutSeconds?: number;
+            };
+            header?: never;
+            path: {
+                /** @description The ID of a file, or the X-Request-ID that you sent. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The file. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AppliedFile"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: Authentication required. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            403: components["responses"]["forbidden"];
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             410: components["responses"]["preview-closed"];
             413: components["responses"]["body-too-large"];
             414: components["responses"]["uri-too-long"];

@@ -22,6 +22,10 @@ const frozenChecksums = {
   '20270105130300_history': 'dd27d1230c18ddaa9c7023a20798bde168d9f84302f8b62abcbfa2f019efca05',
   '20270105130400_audit_retention':
     '7e7613501c3f494f59732059f17a14063186c85a665a889d1c659fe5e4094f6e',
+  '20270109213000_files': '7b707da0cd90fe4131ff5cc13c97e1973e0ec8c46be04477a61cbe0f8987bad6',
+  '20270109213100_waiting_revisions':
+    'cea567334a6f41337a03bd3cfb50533e080ee6ca9ffb136b612f3947f02bf9e6',
+  '20270109213200_preview_jobs': 'c75bb381308b5c494df321b00dcb76664f1ae0d007571921e74f267e4dcb4afc',
 };
 
 it('no migration was edited: add a new one instead, and list its checksum here', async () => {

@@ -108,8 +108,8 @@ function causesOutage(comparison: Comparison, { pod, onlyScalesDown }: Demand): 
  * A rollout starts with one new pod beside the old ones, and ends with one old pod beside the new.
  * If the replicas change too, Kubernetes first scales the old pods.
  */
-function toRolloutPeak({ pod, replicas, hasExtraPod }: Demand, livePods: readonly QuotaAmounts[]) {
-  if (!hasExtraPod || livePods.length === 0) return {};
+function toRolloutPeak({ pod, replicas, extraPodsMax }: Demand, livePods: readonly QuotaAmounts[]) {
+  if (extraPodsMax === 0 || livePods.length === 0) return {};
   const oldPod = maxAmounts(livePods);
   const first = sumAmounts([multiplyAmounts(oldPod, replicas), pod]);
   const last = sumAmounts([multiplyAmounts(pod, replicas), oldPod]);

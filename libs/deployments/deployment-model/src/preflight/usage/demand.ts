@@ -38,8 +38,8 @@ export type Demand = {
   readonly podsBefore: QuotaAmounts;
   readonly startsPods: boolean;
   readonly onlyScalesDown: boolean;
-  /** Whether a rollout starts a new pod before an old one has stopped. */
-  readonly hasExtraPod: boolean;
+  /** How many new pods a rollout may start before an old one has stopped. */
+  readonly extraPodsMax: number;
   /** Empty if no release command runs. */
   readonly releasePod: QuotaAmounts;
   /** Those of the cron jobs that the change writes, unless they are suspended. */
@@ -61,6 +61,7 @@ export function toDemand(proposal: Proposal, surroundings: Surroundings): Demand
   const isRollout = replicasBefore > 0 && replacesPods(live, next);
   // The pods to which it returns are probably still there.
   const undoesRollout = readRestored(change.patch) !== undefined && hasOldPods(live);
+  const extraPodsMax = isRollout && !undoesRollout ? countSurgeMax(next) : 0;
   return {
     pod: toPodAmounts(next.spec?.template.spec),
     replicas,
@@ -70,7 +71,7 @@ export function toDemand(proposal: Proposal, surroundings: Surroundings): Demand
     onlyScalesDown:
       replicas < replicasBefore &&
       isEquivalent(live?.spec?.template, next.spec?.template, 'template'),
-    hasExtraPod: isRollout && !undoesRollout && countSurgeMax(next) > 0,
+    extraPodsMax,
     releasePod: toReleasePod(proposal),
     jobPods: listJobPods(proposal),
     claims: sumClaimGrowth(proposal, surroundings),
@@ -135,6 +136,11 @@ function findNamed<Item extends KubeObject>(
 export function toQuotaIncreases(demand: Demand): QuotaAmounts {
   const { pod, replicas, podsBefore, claims, service } = demand;
   return sumAmounts([subtractAmounts(multiplyAmounts(pod, replicas), podsBefore), claims, service]);
+}
+
+/** What the change uses only while it is in progress. Its release ends before its rollout starts. */
+export function toQuotaSurge({ pod, extraPodsMax, releasePod }: Demand): QuotaAmounts {
+  return maxAmounts([multiplyAmounts(pod, extraPodsMax), releasePod]);
 }
 
 /** Negative amounts for a deletion. Other removals leave the pods running. */
