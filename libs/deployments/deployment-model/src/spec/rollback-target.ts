@@ -20,7 +20,7 @@ export type NewestRevision = {
   readonly isDegraded?: boolean;
   /** Whether the Deployment was edited outside of Windlass since this revision. */
   readonly isEdited: boolean;
-  /** Whether a later change with a release has failed or is still waiting for it, so these pods still run. */
+  /** Whether a later change waits for a release or its file, or has failed there, so these pods still run. */
   readonly isReleaseBlocked?: boolean;
 };
 

@@ -137,7 +137,9 @@ async function readNewestRevision(
     SELECT r.operation, d.health = 'Degraded' AS "isDegraded",
            (d.revision <> r.revision OR d.running_before_edits <> d.running) IS TRUE AS "isEdited",
            EXISTS (SELECT FROM releasing) OR
-           (SELECT status = 'FAILURE' AND spec ? 'release' AND NOT patch ? 'restores' FROM revisions
+           (SELECT status = 'FAILURE' AND NOT patch ? 'restores'
+                   AND (spec ? 'release' OR error_code IN ('prerequisite-failed', 'superseded'))
+              FROM revisions
              WHERE identifier = ${identifier}
                AND operation <> ALL(${listOperations('keepsVersion')})
              ORDER BY revision DESC LIMIT 1) AS "isReleaseBlocked",
