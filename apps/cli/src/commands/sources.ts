@@ -10,7 +10,7 @@ import { type FileOptions, isPipe, listFiles } from './files.ts';
 import { findRepositoryName, findWorkTree } from './git.ts';
 
 type Sources = {
-  /** The files that the command has read, and the folders of which it has read all files. */
+  /** The files that the command has read. A folder stands for them if it has read all its files. */
   readonly covered: string[];
   readonly findSource: (document: Document) => string | null;
 };
@@ -21,9 +21,13 @@ export async function nameSources(
   { file: paths, set }: FileOptions,
 ): Promise<Sources> {
   const files = (await Promise.all(paths.map(listFiles))).flat().filter((file) => !isPipe(file));
+  const keysByFile = new Map(documents.map(({ file, nameKeys = [] }) => [file, nameKeys]));
   // With other values in its names, the same file describes other deployments.
-  const keys = [...new Set(documents.flatMap(({ nameKeys = [] }) => nameKeys))].toSorted();
-  const variant = keys.map((key) => `${key}=${set?.get(key) ?? ''}:`).join('');
+  const findVariant = (file: string) =>
+    [...new Set(keysByFile.get(file))]
+      .toSorted()
+      .map((key) => `${key}=${set?.get(key) ?? ''}:`)
+      .join('');
   const repositories = new Map<string, string>();
   const nameFolder = (folder: string) => {
     const workTree = findWorkTree(folder);
@@ -36,18 +40,20 @@ export async function nameSources(
   };
 
   const names = new Map<string, string>();
-  const folders: string[] = [];
+  const covered = new Set<string>();
   for (const [folder, group] of Map.groupBy(files, (file) => dirname(file))) {
-    const prefix = variant + nameFolder(await realpath(folder)).replaceAll(sep, '/');
-    for (const file of group) names.set(file, prefix + basename(file));
+    const folderName = nameFolder(await realpath(folder)).replaceAll(sep, '/');
     const read = group.map((file) => basename(file));
     const present = await listFiles(folder);
     // Only then does it show that a file was deleted or renamed.
-    if (present.length > 0 && present.every((file) => read.includes(basename(file))))
-      folders.push(prefix);
+    const isWhole = present.length > 0 && present.every((file) => read.includes(basename(file)));
+    for (const file of group) {
+      const variant = findVariant(file);
+      names.set(file, variant + folderName + basename(file));
+      const path = isWhole ? folderName : folderName + basename(file);
+      // Its names may have had no placeholders the last time.
+      covered.add(variant + path).add(path);
+    }
   }
-  return {
-    covered: [...new Set([...names.values(), ...folders])],
-    findSource: ({ file = '-' }) => names.get(file) ?? null,
-  };
+  return { covered: [...covered], findSource: ({ file = '-' }) => names.get(file) ?? null };
 }
