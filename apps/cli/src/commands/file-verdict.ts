@@ -1,6 +1,6 @@
 /** The result of `apply`: a line for each document, or the reasons why the file has not succeeded. */
 import type { WaitedRequest } from '@windlass/api-client';
-import { formatAge, formatNames, mapConcurrently } from '@windlass/base';
+import { formatAge, formatNames } from '@windlass/base';
 import { Failure, toFailure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
@@ -86,24 +86,35 @@ export async function findFailures(
 ): Promise<Verdict | null> {
   if (file.state === 'succeeded') return null;
   const culprits = listCulprits(file);
-  const explained = await mapConcurrently(
-    culprits.slice(0, EXPLAINED_MAX),
-    EXPLAINED_MAX,
-    async (each) => {
-      const failure = await explain(session, each).catch((thrown: unknown) =>
-        toFailure(thrown, session.advice),
-      );
-      const document = sent[each.index];
-      return document === undefined ? failure : locate(failure, document);
-    },
-  );
-  if (explained.length > 0 && (error === null || file.state === 'failed'))
-    return { failures: explained, objection: findObjection(culprits, explained) };
+  if (culprits.length > 0 && (error === null || file.state === 'failed'))
+    return judgeCulprits(session, sent, culprits);
   const failure = error ?? describeTimeout(session, file, timeoutMs);
   return {
     failures: [failure],
     objection: 'the file has not failed, and continues in the background',
   };
+}
+
+/** Explains a few at a time, until it finds one whose own change is at fault. */
+async function judgeCulprits(
+  session: Session,
+  sent: readonly Document[],
+  culprits: readonly FileDocument[],
+): Promise<Verdict> {
+  const first = culprits.slice(0, EXPLAINED_MAX);
+  const failures = await Promise.all(
+    first.map(async (each) => {
+      const failure = await explain(session, each).catch((thrown: unknown) =>
+        toFailure(thrown, session.advice),
+      );
+      const document = sent[each.index];
+      return document === undefined ? failure : locate(failure, document);
+    }),
+  );
+  const verdict = { failures, objection: findObjection(first, failures) };
+  if (verdict.objection === null || first.length === culprits.length) return verdict;
+  const later = await judgeCulprits(session, sent, culprits.slice(EXPLAINED_MAX));
+  return later.objection === null ? later : verdict;
 }
 
 /**
