@@ -96,7 +96,7 @@ export function fileRoutes(server: ApiServer, deps: FileDeps): void {
       operationId: 'getFile',
       summary: 'Get the progress of a file',
       description:
-        'You must be able to read all its documents. A file is kept for at least 30 days.',
+        'You must be able to read all its documents. A file is kept for 30 days, unless the history of a document is deleted, as when a preview ends.',
       params: fileParams,
       querystring: fileWaitQuery,
       response: { 200: jsonResponse('The file.', 'AppliedFile'), ...problemResponses('not-found') },

@@ -1244,7 +1244,7 @@ export interface paths {
         };
         /**
          * Get the progress of a file
-         * @description You must be able to read all its documents. A file is kept for at least 30 days.
+         * @description You must be able to read all its documents. A file is kept for 30 days, unless the history of a document is deleted, as when a preview ends.
          *
          *     Lowest role in a team's namespace: reader.
          */
