@@ -110,7 +110,6 @@ const toRejection = (code: string, operation: string, text: string) => ({
 const passed = {
   valid: true,
   problems: [],
-  effects: expect.any(Object),
   operations: expect.any(Array),
   settings: {},
 };

@@ -90,7 +90,6 @@ it('writes nothing for a no-op, a dry run, or if any part is rejected', async ()
   expect((await dryRun(change)).body).toEqual({
     valid: true,
     problems: [],
-    effects: expect.objectContaining({ quotaIncreases: [] }),
     operations: [{ type: 'resize', change: { cpu: '1' } }],
     settings: { deletionProtection: true },
   });

@@ -105,14 +105,19 @@ export async function createResources(
   return { name, namespace, names };
 }
 
-/** All operations of the OpenAPI document, such as `GET /api/v1/databases/{id}`. Deletions last. */
+/**
+ * The operations of the OpenAPI document, such as `GET /api/v1/databases/{id}`. Deletions last. A
+ * file has several targets, so ../files/files.integration.test.ts tests who can reach it.
+ */
 export async function allRoutes(): Promise<readonly string[]> {
   const { paths } = await generateOpenapiDocument();
   const routes = Object.entries(paths).flatMap(([path, methods]) =>
     Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
   );
   const isDeletion = (route: string) => Number(route.startsWith('DELETE '));
-  return routes.toSorted((left, right) => isDeletion(left) - isDeletion(right));
+  return routes
+    .filter((route) => !route.includes('/api/v1/files'))
+    .toSorted((left, right) => isDeletion(left) - isDeletion(right));
 }
 
 /** @throws Error if the ID in the route's path is of an unknown kind */
