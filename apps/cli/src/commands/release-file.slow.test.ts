@@ -173,10 +173,23 @@ describe.concurrent('a file', () => {
     onTestFinished(async () => void (await kubectl(`delete namespace ${namespace} --wait=false`)));
     await kubectl(`label namespace ${namespace} windlass.dev/team=claims`);
     await eventually(async () => expect(await windlass('whoami')).toContain(namespace));
+    // Nothing provisions volumes in this cluster.
+    const volume = {
+      apiVersion: 'v1',
+      kind: 'PersistentVolume',
+      metadata: { name: namespace },
+      spec: {
+        storageClassName: namespace,
+        capacity: { storage: '1Gi' },
+        accessModes: ['ReadWriteMany'],
+        hostPath: { path: '/data' },
+      },
+    };
+    await kubectl(`create -f - <<'END'\n${JSON.stringify(volume)}\nEND`);
     const volumes = [
       { name: 'data', mountPath: '/data', persistentVolumeClaim: { claimName: 'shared' } },
     ];
-    const volumeClaims = [{ name: 'shared', size: '1Gi', accessMode: 'ReadWriteMany' }];
+    const volumeClaims = [{ name: 'shared', size: '1Gi', accessMode: 'ReadWriteMany', storageClassName: namespace }];
     const items = [
       item('wait-web', 1, { dependsOn: ['wait-reader'] }),
       item('wait-reader', 1, { volumes }),
