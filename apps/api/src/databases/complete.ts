@@ -117,7 +117,9 @@ export async function waitForOperations(
     if (read === null) throw accessLost();
     return read;
   };
-  await slot.wait([required(operations[0], 'an operation').database], async () => {
+  const awaited = required(operations[0], 'an operation').database;
+  const isAwaited = (name: string) => name === awaited;
+  await slot.wait(isAwaited, async () => {
     for (const [index, operation] of latest.entries()) {
       if (!isOpen(operation)) continue;
       const read = (await nullIfUnavailable(readAgain(operation))) ?? operation;

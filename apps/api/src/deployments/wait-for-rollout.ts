@@ -53,7 +53,8 @@ export async function waitForRollout(
     if (warnings.length > 0) found.warnings = warnings;
     return read;
   };
-  const result = await slot.wait([wait.record.identifier], async () => {
+  const isAwaited = (name: string) => name === wait.record.identifier;
+  const result = await slot.wait(isAwaited, async () => {
     const read = await nullIfUnavailable(readProgressAndWarnings());
     // During an outage of PostgreSQL, the wait continues, but the last health is out of date.
     progress = read ?? { ...progress, deployment: null };

@@ -49,15 +49,20 @@ export async function readFile(deps: FileDeps, command: Command, id: string): Pr
   if (slot === null || first.state !== 'progressing') return first;
 
   let progress = first;
+  let awaited = findAwaited(first);
   let readAtMs = performance.now();
   const readAgain = async () => {
     const isFresh = performance.now() - readAtMs < fullReadMsMax;
-    if (isFresh && (await isStillHeldUp(deps, progress))) return;
+    if (isFresh && awaited && (await isUnfinished(deps, progress.file, awaited))) return;
+    // During the read, it is unknown which document is next.
+    awaited = undefined;
     progress = await readProgress(deps, progress.file);
+    awaited = findAwaited(progress);
     readAtMs = performance.now();
   };
-  const names = first.file.documents.map(({ name }) => name);
-  const result = await slot.wait(names, async () => {
+  const names = new Set(first.file.documents.map(({ name }) => name));
+  const isAwaited = (name: string) => (awaited ? name === awaited.name : names.has(name));
+  const result = await slot.wait(isAwaited, async () => {
     await nullIfUnavailable(readAgain());
     if (!isVisible(getCurrentScope(caller), progress)) throw accessLost();
     return progress.state !== 'progressing';
@@ -65,11 +70,12 @@ export async function readFile(deps: FileDeps, command: Command, id: string): Pr
   return result === 'done' ? progress : readProgress(deps, progress.file);
 }
 
-/** A rollout causes many events. Reading one unfinished document usually shows that the wait goes on. */
-async function isStillHeldUp(deps: FileDeps, { file, verdicts }: Progress): Promise<boolean> {
-  const isUnfinished = ({ index }: FileEntry) => verdicts.get(index)?.state !== 'done';
-  const entry = file.documents.findLast(isUnfinished);
-  if (entry === undefined) return false;
+/** The rollouts cause many events, but the file can't succeed before this document does. */
+function findAwaited({ file, verdicts }: Progress): FileEntry | undefined {
+  return file.documents.findLast(({ index }) => verdicts.get(index)?.state !== 'done');
+}
+
+async function isUnfinished(deps: FileDeps, file: FileRecord, entry: FileEntry): Promise<boolean> {
   const { state } = judgeDocument(file, entry, await readFileFacts(toSources(deps), file, [entry]));
   return state !== 'done' && state !== 'failed';
 }

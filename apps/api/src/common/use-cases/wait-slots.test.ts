@@ -39,7 +39,8 @@ function createWaits() {
       },
     });
     using slot = required(reserved, 'a slot');
-    return await slot.wait([identifier], async () => {
+    const isAwaited = (name: string) => name === identifier;
+    return await slot.wait(isAwaited, async () => {
       checks.push(identifier);
       return false;
     });

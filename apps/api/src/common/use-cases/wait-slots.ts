@@ -19,6 +19,8 @@ const pollsPerSecondMax = 100;
 /** Pause between checks, so that a busy rollout doesn't cause one query per pod. */
 const spacingMs = 10;
 
+type NameFilter = (name: string) => boolean;
+
 type WaitCommand = Pick<Command, 'caller' | 'wait'>;
 
 /**
@@ -39,11 +41,11 @@ export type WaitSlots = {
 export type WaitSlot = Disposable & {
   readonly until: Wait['until'];
   /**
-   * Calls `isDone` now, and after each change of a deployment or database with one of these names.
+   * Calls `isDone` now, and after each change of a deployment or database whose name is awaited.
    *
    * @throws WindlassError `preview-closed`
    */
-  readonly wait: (names: readonly string[], isDone: () => Promise<boolean>) => Promise<WaitResult>;
+  readonly wait: (isAwaited: NameFilter, isDone: () => Promise<boolean>) => Promise<WaitResult>;
 };
 
 /** `interrupted`: the client has disconnected, or the process is stopping. */
@@ -91,7 +93,7 @@ export function createWaitSlots(options: {
   function toWaitSlot(wait: Wait, caller: Caller, release: () => void): WaitSlot {
     return {
       until: wait.until,
-      wait: (names, isDone) => poll(wait, caller, names, isDone),
+      wait: (isAwaited, isDone) => poll(wait, caller, isAwaited, isDone),
       [Symbol.dispose]: release,
     };
   }
@@ -100,13 +102,13 @@ export function createWaitSlots(options: {
   async function poll(
     { timeoutSeconds, signal, idleDuring }: Wait,
     caller: Caller,
-    names: readonly string[],
+    isAwaited: NameFilter,
     isDone: () => Promise<boolean>,
   ): Promise<WaitResult> {
     const validMs = (caller.expiresAtMs ?? Number.POSITIVE_INFINITY) - options.nowMs();
     const deadlineAtMs =
       monotonicMs() + Math.min(timeoutSeconds * 1_000, options.timeoutMaxMs, validMs);
-    using changes = watchChanges(feed, new Set(names), [signal, options.stopping]);
+    using changes = watchChanges(feed, isAwaited, [signal, options.stopping]);
     waiting += 1;
     try {
       for (;;) {
@@ -136,7 +138,7 @@ export function nullIfUnavailable<Value>(read: Promise<Value>): Promise<Value | 
 }
 
 /** Waits for changes of these deployments or databases. Aborting any of the signals ends the wait. */
-function watchChanges(feed: Feed, names: ReadonlySet<string>, signals: readonly AbortSignal[]) {
+function watchChanges(feed: Feed, isAwaited: NameFilter, signals: readonly AbortSignal[]) {
   let hasChanged = false;
   let wakeUp: (() => void) | null = null;
   const wake = () => {
@@ -144,7 +146,7 @@ function watchChanges(feed: Feed, names: ReadonlySet<string>, signals: readonly 
     wakeUp?.();
   };
   const unsubscribe = feed.listen((records) => {
-    const isAffected = records.some((record) => names.has(record.identifier));
+    const isAffected = records.some((record) => isAwaited(record.identifier));
     if (records.length === 0 || isAffected) wake();
   });
   for (const signal of signals) signal.addEventListener('abort', wake);
