@@ -189,7 +189,9 @@ describe.concurrent('a file', () => {
     const volumes = [
       { name: 'data', mountPath: '/data', persistentVolumeClaim: { claimName: 'shared' } },
     ];
-    const volumeClaims = [{ name: 'shared', size: '1Gi', accessMode: 'ReadWriteMany', storageClassName: namespace }];
+    const volumeClaims = [
+      { name: 'shared', size: '1Gi', accessMode: 'ReadWriteMany', storageClassName: namespace },
+    ];
     const items = [
       item('wait-web', 1, { dependsOn: ['wait-reader'] }),
       item('wait-reader', 1, { volumes }),
