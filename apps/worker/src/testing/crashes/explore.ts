@@ -33,6 +33,8 @@ export type ExploreOptions = {
    * numbers that share no factor with the number of faults.
    */
   readonly sampleEvery: Readonly<Record<Write['target'], number>>;
+  /** Adds the runs that matter most to the sample. */
+  readonly isAlwaysSampled?: (disturbance: Disturbance) => boolean;
   /** Replaces the variable CRASH. */
   readonly selection?: string;
 };
@@ -97,10 +99,11 @@ function listDisturbances({ writes, world }: Run): readonly Disturbance[] {
 
 function selectDisturbances(
   possible: readonly Disturbance[],
-  { sampleEvery, selection = process.env['CRASH'] }: ExploreOptions,
+  { sampleEvery, isAlwaysSampled = () => false, selection = process.env['CRASH'] }: ExploreOptions,
 ): readonly Disturbance[] {
-  if (selection === undefined)
-    return possible.filter(({ write }, index) => index % sampleEvery[write.target] === 0);
+  const isSampled = (each: Disturbance, index: number) =>
+    index % sampleEvery[each.write.target] === 0 || isAlwaysSampled(each);
+  if (selection === undefined) return possible.filter(isSampled);
   const [, point, fault] = selection.split('/');
   if (point === undefined) return possible;
   const isAtPoint = (each: Disturbance) => point === '*' || each.point === Number(point);

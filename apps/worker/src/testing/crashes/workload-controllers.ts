@@ -1,6 +1,7 @@
 /**
  * Plays the controllers of volume claims, Deployments and Jobs in the cluster in memory. A rollout takes one step,
  * and has no pods. A Job starts its pod in one step, and succeeds in the next.
+ * With the image tag `exit-1`, a Job fails. With `never-ready`, a rollout never finishes.
  */
 import { required } from '@windlass/base';
 import {
@@ -18,6 +19,13 @@ import { toKey } from './memory-store.ts';
 const everywhere = { namespace: null };
 const controller = { fieldManager: 'kube-controller-manager' };
 
+const failingTag = ':exit-1';
+const neverReadyTag = ':never-ready';
+
+export function isBrokenImage(image: string): boolean {
+  return image.endsWith(failingTag) || image.endsWith(neverReadyTag);
+}
+
 /** @returns the Jobs whose command has started in this step */
 export async function stepWorkloads(kube: KubeClient): Promise<readonly Job[]> {
   for (const claim of (await kube.listAll(persistentVolumeClaims, everywhere)).items) {
@@ -27,11 +35,8 @@ export async function stepWorkloads(kube: KubeClient): Promise<readonly Job[]> {
   }
   for (const deployment of (await kube.listAll(deployments, everywhere)).items) {
     const { replicas } = deployment.spec ?? {};
-    const counts = {
-      updatedReplicas: replicas,
-      readyReplicas: replicas,
-      availableReplicas: replicas,
-    };
+    const ready = getContainer(deployment).image?.endsWith(neverReadyTag) ? 0 : replicas;
+    const counts = { updatedReplicas: replicas, readyReplicas: ready, availableReplicas: ready };
     const observedGeneration = deployment.metadata.generation;
     await setStatus(kube, deployments, deployment, { observedGeneration, replicas, ...counts });
   }
@@ -54,11 +59,22 @@ async function startJob(kube: KubeClient, job: Job): Promise<void> {
 }
 
 async function finishJob(kube: KubeClient, job: Job): Promise<void> {
-  const isStopped = job.spec?.activeDeadlineSeconds === 1;
-  if (isStopped) await kube.delete(pods, toKey(job));
-  else await setPodStatus(kube, job, 'Succeeded', { terminated: { exitCode: 0 } });
-  const end = isStopped ? { type: 'Failed', reason: 'DeadlineExceeded' } : { type: 'Complete' };
+  const end = await finishPod(kube, job);
   await setStatus(kube, jobs, job, { conditions: [{ ...end, status: 'True' }] });
+}
+
+/** @returns the Job's final condition */
+async function finishPod(kube: KubeClient, job: Job) {
+  if (job.spec?.activeDeadlineSeconds === 1) {
+    await kube.delete(pods, toKey(job));
+    return { type: 'Failed', reason: 'DeadlineExceeded' };
+  }
+  if (getContainer(job).image?.endsWith(failingTag)) {
+    await setPodStatus(kube, job, 'Failed', { terminated: { exitCode: 1 } });
+    return { type: 'Failed', reason: 'BackoffLimitExceeded' };
+  }
+  await setPodStatus(kube, job, 'Succeeded', { terminated: { exitCode: 0 } });
+  return { type: 'Complete' };
 }
 
 /** The pod has the name of its Job. */
