@@ -11,3 +11,8 @@ it('migrates first, upgrades one member after the other, and rolls back all but 
   expect(members).toHaveLength(10);
   expect(steps.at(-1)?.upgraded).toEqual(['lockmgr-0', 'lockmgr-1', 'lockmgr-2']);
 });
+
+it('upgrades the API before any worker, and the worker next, as the file in flight needs', () => {
+  const firstReplaced = planSteps().find(({ upgraded }) => upgraded.length === 2);
+  expect(firstReplaced?.upgraded).toEqual(['api', 'worker']);
+});

@@ -10,6 +10,14 @@ import { combineWorkloads } from '../workloads/combine.ts';
 import { queryOnce } from '../workloads/query.ts';
 import type { CountedWorkload, Violation } from '../workloads/workload.ts';
 import { checkVersions, type Version } from './check-versions.ts';
+import {
+  applyFile,
+  awaitFile,
+  checkNothingWaits,
+  checkStillWaiting,
+  createExistingDeployment,
+  supportsFiles,
+} from './file-in-flight.ts';
 import { checkOldDeployments, createOldDeployments } from './old-deployments.ts';
 import { type Age, planSteps, type Step } from './plan.ts';
 import { migrate } from './versions.ts';
@@ -35,8 +43,9 @@ SELECT migration_name AS name FROM _prisma_migrations
 
 /** Stops at the first step that fails. */
 export async function runUpgrade(upgrade: Upgrade): Promise<readonly Violation[]> {
-  const { fleet, kube, log, workloads } = upgrade;
-  const deps = { kube, apiUrl: required(fleet.apiUrls[0], 'an API') };
+  const { fleet, log, workloads } = upgrade;
+  const deps = toClientDeps(upgrade);
+  await createExistingDeployment(deps);
   const oldDeployments = await createOldDeployments(deps);
   log(`the old version has adopted or created ${oldDeployments.length} deployments`);
   log('requests that were accepted and completed after each step:');
@@ -46,7 +55,9 @@ export async function runUpgrade(upgrade: Upgrade): Promise<readonly Violation[]
     await act(step, upgrade);
     const stalled = await awaitRequests(step, upgrade);
     const violations = [...fleet.crashes(), ...stalled, ...(await wrongVersions(step, upgrade))];
+    violations.push(...(await continueFile(step, upgrade)));
     if (step.upgraded.length === members.length) {
+      violations.push(...(await checkNothingWaits(deps)));
       violations.push(...(await checkOldDeployments(deps, oldDeployments)));
       log(`the new version has changed the ${oldDeployments.length} deployments of the old one`);
     }
@@ -56,6 +67,30 @@ export async function runUpgrade(upgrade: Upgrade): Promise<readonly Violation[]
   const { signal } = new AbortController();
   const { violations } = await settle({ workload, settleMs, signal }, log);
   return [...fleet.crashes(), ...violations];
+}
+
+/** The first API is that of the member `api`, which is upgraded before any worker. */
+function toClientDeps({ databaseUrl, fleet, kube }: Upgrade) {
+  return { databaseUrl, kube, apiUrl: required(fleet.apiUrls[0], 'an API') };
+}
+
+/** The new API accepts a file, which is in flight until a worker that supports files runs. */
+async function continueFile({ action }: Step, upgrade: Upgrade): Promise<readonly Violation[]> {
+  if (action.kind !== 'replace' || action.age !== 'new') return [];
+  const { log, versions } = upgrade;
+  const deps = toClientDeps(upgrade);
+  if (action.member.name === 'api') {
+    log('applying a file, whose release runs on the old workers');
+    const violations = await applyFile(deps);
+    if (violations.length > 0 || supportsFiles(versions.old)) return violations;
+    log('checking that the old workers leave its waiting revisions alone');
+    return checkStillWaiting(deps);
+  }
+  if (action.member.name === 'worker') {
+    log('waiting for the file to succeed');
+    return awaitFile(deps);
+  }
+  return [];
 }
 
 async function act({ action }: Step, { databaseUrl, fleet, versions }: Upgrade): Promise<void> {
