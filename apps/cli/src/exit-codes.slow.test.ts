@@ -4,6 +4,13 @@ import { describe, expect, it } from 'vitest';
 import { createProgram } from './program/program.ts';
 import { runWindlass } from './testing/run.ts';
 import { request, type StubResponse, standIn } from './testing/stand-in.ts';
+import {
+  appliedFile,
+  databaseDocument,
+  deploymentDocument,
+  fileDryRun,
+  rejectedFile,
+} from './testing/stand-in-files.ts';
 
 /** Who decides on a change. */
 type Stage = 'api' | 'dry run' | 'revision' | 'operation';
@@ -164,6 +171,15 @@ function respond(stage: Stage, result: object, method: string, url: string): Stu
   const resource = createResource();
   const restarts = [{ identifier: 'web', request: 'r', revision: 2 }];
   const operation = { ...resource, id: 'o', database: 'orders', reason: '', restarts };
+  if (url.startsWith('/api/v1/files') && stage !== 'api') {
+    if (url.includes('dryRun')) return fileDryRun(stage === 'dry run' ? [result] : []);
+    if (stage === 'dry run') return rejectedFile(0, result);
+    return appliedFile(
+      stage === 'revision'
+        ? toDeployment(resource, result)
+        : toDatabase({ ...operation, endedAt: 'now', ...result }),
+    );
+  }
   if (url.includes('dryRun')) {
     const problems = stage === 'dry run' ? [{ message: '', ...result }] : [];
     const plan = {
@@ -189,6 +205,17 @@ function respond(stage: Stage, result: object, method: string, url: string): Stu
   if (url.includes('wait=')) return [200, { ...resource, waited: result }];
   if (url.includes('/logs')) return [404, { code: 'not-found' }];
   return [200, { ...resource, items: url.includes('/operations') ? [] : [resource] }];
+}
+
+function toDeployment(resource: object, waited: { readonly outcome?: string }) {
+  return waited.outcome === 'timeout'
+    ? deploymentDocument('web', 'starting', { ...resource, waited: undefined })
+    : deploymentDocument('web', 'failed', { ...resource, waited });
+}
+
+function toDatabase(operation: { readonly id: string; readonly endedAt: string | null }) {
+  if (operation.endedAt === null) return databaseDocument('orders', 'applying', [operation]);
+  return { ...databaseDocument('orders', 'failed', [operation]), failedOperation: operation.id };
 }
 
 const cases = commands.flatMap(([lines, stages, stdin = '']) =>

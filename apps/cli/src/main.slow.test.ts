@@ -1,7 +1,8 @@
 /** The command line as a process: signals, closed pipes and a missing home folder. */
 import { eventually } from '@windlass/testkit';
 import { expect, it } from 'vitest';
-import { dryRun, found, request, standIn, start } from './testing/stand-in.ts';
+import { request, standIn, start } from './testing/stand-in.ts';
+import { appliedFile, deploymentDocument, rejectedFile } from './testing/stand-in-files.ts';
 
 it('ignores SIGUSR1, and reports after Ctrl+C that the change continues', async () => {
   const api = await standIn([[202, request], 'never']);
@@ -30,24 +31,26 @@ it('exits quietly if stdout is closed', async () => {
   expect([await exited, seen.stderr]).toEqual([[141, null], '']);
 });
 
+const accepted = appliedFile(...['a', 'b', 'c'].map((name) => deploymentDocument(name)));
+
 it.each([
-  ['apply -f - --no-wait', 202, 0],
-  ['apply -f - --no-wait', 409, 3],
-  ['drop a b c', 202, 0],
-])(
-  'finishes `%s` without stdout and stderr, if the last response is %i',
-  async (line, last, code) => {
-    const api = await standIn((url) => {
-      if (url.includes('?')) return url.includes('dryRun') ? dryRun() : found();
-      return url.endsWith('/c') ? [last, { ...request, code: 'conflict' }] : [202, request];
-    });
+  ['apply -f - --no-wait', 0, accepted, /\/files$/],
+  ['apply -f - --no-wait', 3, rejectedFile(2, { code: 'conflict' }), /\/files$/],
+  ['drop a b c', 0, [202, request], /\/c$/],
+] as const)(
+  'finishes `%s` without stdout and stderr, and exits with %i',
+  async (line, code, response, lastUrl) => {
+    const api = await standIn([response]);
     const { child, exited } = start(line.split(' '), api.env);
     child.stdout.destroy();
     child.stderr.destroy();
-    child.stdin.end('items: [{deployment: a}, {deployment: b}, {deployment: c}]');
+    // The placeholder causes a warning before the file is sent.
+    child.stdin.end(
+      `items: [{deployment: a, image: "\${IMAGE}"}, {deployment: b}, {deployment: c}]`,
+    );
     expect([await exited, api.calls.at(-1)?.url]).toEqual([
       [code, null],
-      expect.stringMatching(/\/c$/),
+      expect.stringMatching(lastUrl),
     ]);
   },
 );

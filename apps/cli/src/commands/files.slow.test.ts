@@ -5,20 +5,18 @@ import { plainEnv, runExample } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { runWindlass } from '../testing/run.ts';
 import { dryRun, found, request, standIn } from '../testing/stand-in.ts';
-
-const taken = { code: 'conflict', field: 'ingress.host' };
+import { fileDryRun, rejectedFile } from '../testing/stand-in-files.ts';
 
 it.each([
-  ['an address that the first one gives up', 'a.test', dryRun(taken), 0],
-  ['an address of another deployment', 'b.test', dryRun(taken), 3],
-  ['a quota', 'b.test', dryRun({ code: 'quota-exceeded', field: 'replicas' }), 3],
-  ['a dry run that the API may not make', 'b.test', dryRun({ code: 'permission-missing' }), 0],
-])('checks the second document first: %s', async (_, host, second, code) => {
-  const first = [found({ ingress: { host: 'a.test' } }), dryRun()];
-  const api = await standIn([...first, found(), second, [202, request]]);
-  const file = `items: [{deployment: a}, {deployment: b, ingress: {host: ${host}}}]`;
-  expect(await runWindlass('apply -f - --no-wait', api.env, file)).toMatchObject({ code });
-  expect(api.calls).toHaveLength(code === 0 ? 6 : 4);
+  ['an address of another deployment', { code: 'conflict', field: 'ingress.host' }],
+  ['a quota', { code: 'quota-exceeded', field: 'replicas' }],
+])('names the document that the API rejects, and sends nothing else: %s', async (_, problem) => {
+  const api = await standIn([rejectedFile(1, problem)]);
+  const file = 'items: [{deployment: a}, {deployment: b}]';
+  const { code, stderr } = await runWindlass('apply -f - --no-wait', api.env, file);
+  expect(`${code} ${stderr}`).toMatch(/^3 .*item 2 \(deployment b\): The change would be rejected/);
+  expect(stderr).toContain(problem.field);
+  expect(api.calls.map(({ url }) => url)).toEqual(['/api/v1/files']);
 });
 
 it('reports all documents and files that cannot be read', async () => {
@@ -30,7 +28,7 @@ it('reports all documents and files that cannot be read', async () => {
 });
 
 it('suggests --set if a rejected field still has a placeholder', async () => {
-  const api = await standIn([found(), dryRun({ code: 'validation-failed', field: 'env[0].name' })]);
+  const api = await standIn([rejectedFile(0, { code: 'validation-failed', field: 'env[0].name' })]);
   const file = `{deployment: a, env: [{name: "\${KEY}", value: "\${HOME}"}]}`;
   const { stderr } = await runWindlass('apply -f -', api.env, file);
   expect(stderr).toMatch(/^warning: .*add --set HOME=VALUE/);
@@ -38,12 +36,10 @@ it('suggests --set if a rejected field still has a placeholder', async () => {
 });
 
 it('deletes nothing if the cluster would reject one deletion', async () => {
-  const api = await standIn([
-    found(),
-    found(),
-    dryRun(),
-    dryRun({ code: 'refused-by-kubernetes' }),
-  ]);
+  const api = await standIn((url) => {
+    if (!url.includes('dryRun')) return found();
+    return url.includes('/a?') ? dryRun({ code: 'refused-by-kubernetes' }) : dryRun();
+  });
   const file = 'items: [{deployment: a}, {deployment: b}]';
   const { stderr } = await runWindlass('delete -f - --yes --no-wait', api.env, file);
   expect(stderr).toContain('item 1 (deployment a): The change would be rejected');
@@ -107,7 +103,7 @@ it.each([
   ['private/web.yaml', null],
   ['private', null],
 ])('checks where %s leads before it sends anything', async (path, problem) => {
-  const api = await standIn((url) => (url.includes('dryRun') ? dryRun() : found()));
+  const api = await standIn([fileDryRun([])]);
   const script = `git init repo && cd repo && echo /private > .gitignore
     mkdir private ../outside && echo 'deployment: web' | tee private/web.yaml ../outside/web.yaml
     echo '{deployment: web, files: [{path: /a, from: private/web.yaml}]}' > upload.yaml

@@ -108,13 +108,13 @@ it.each(['', '--no-wait'])('removes nothing if `up %s` cannot check the files', 
     if (url === '/api/v1/previews') return list(preview);
     if (url.includes('/previews/')) return [200, preview];
     if (url.includes('requests?namespace')) return list(old);
-    if (url.includes('old.a-1?dryRun')) return [200, { valid: true, problems: [] }];
     return url.includes('dryRun') ? [503, unavailable] : list();
   });
   const { stderr } = await runWindlass(`preview up pr-1 -f - ${option}`.trim(), env, web);
   expect(stderr).toContain('It is down.');
-  const deletions = calls.filter(({ method }) => method === 'DELETE');
-  expect(deletions.map(({ url }) => url)).toEqual(['/api/v1/deployments/old.a-1?dryRun=server']);
+  expect(calls.filter(({ method }) => method === 'DELETE')).toEqual([]);
+  const files = calls.filter(({ url }) => url?.startsWith('/api/v1/files'));
+  expect(new Set(files.map(({ url }) => url))).toEqual(new Set(['/api/v1/files?dryRun=server']));
 });
 
 const logEnd = 'event: end\ndata: {"reason":"preview-closed","message":"It is closed."}\n\n';

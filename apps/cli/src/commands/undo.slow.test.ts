@@ -1,7 +1,8 @@
 /** When `--rollback-on-failure` keeps the version, with a stub API. */
 import { expect, it } from 'vitest';
 import { runWindlass } from '../testing/run.ts';
-import { dryRun, request, standIn } from '../testing/stand-in.ts';
+import { request, standIn } from '../testing/stand-in.ts';
+import { appliedFile, deploymentDocument } from '../testing/stand-in-files.ts';
 
 const file =
   'items: [{deployment: first, image: "a:2"}, {deployment: web, image: "a:2"}, {deployment: last, image: "a:2"}]';
@@ -9,10 +10,16 @@ const file =
 /** The deployment `web` fails, either in its rollout, or by a restart during the soak. */
 async function apply(phase: 'rollout' | 'soak', diagnosis: object) {
   let restarts = 0;
+  const spec = { image: 'a:2' };
+  const documents = ['first', 'web', 'last'].map((name) =>
+    phase === 'rollout' && name === 'web'
+      ? deploymentDocument(name, 'failed', { spec, waited: { outcome: 'degraded' } })
+      : deploymentDocument(name, 'done', { spec }),
+  );
   const api = await standIn((url, method) => {
-    if (url.includes('dryRun')) return dryRun();
+    if (url.startsWith('/api/v1/files')) return appliedFile(...documents);
     const [, id = 'web'] = /\/(first|web|last)\b/.exec(url) ?? [];
-    const own = { ...request, id, identifier: id, spec: { image: 'a:2' } };
+    const own = { ...request, id, identifier: id, spec };
     if (method !== 'GET') return [202, own];
     if (url.includes('/why/')) {
       const found = { kind: 'deployment', causes: ['The cause'], stillWorks: null, next: [] };
@@ -44,7 +51,7 @@ it.each(['rollout', 'soak'] as const)(
   },
 );
 
-it('rolls back if the change may be at fault too', async () => {
+it('rolls back the whole file if the change may be at fault too', async () => {
   const diagnosis = { dependency: { name: 'orders' } };
-  expect(await apply('rollout', diagnosis)).toMatchObject({ code: 1, rollbacks: 2 });
+  expect(await apply('rollout', diagnosis)).toMatchObject({ code: 1, rollbacks: 3 });
 });

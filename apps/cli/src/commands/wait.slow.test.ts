@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { runWindlass } from '../testing/run.ts';
 import { healthy, request, standIn } from '../testing/stand-in.ts';
+import { appliedFile, databaseDocument } from '../testing/stand-in-files.ts';
 
 it('makes a change once and waits for it, while the API restarts', async () => {
   const api = await standIn(['cut', [202, request], 'cut', [503, ''], [200, healthy]]);
@@ -25,13 +26,12 @@ it.each([
 });
 
 it('does not succeed with a database that is unchanged, but unhealthy', async () => {
-  const api = await standIn([
-    [200, { valid: true, problems: [], operations: [], settings: {} }],
-    [200, { database: { id: 'd-1' }, changed: false, operations: [] }],
-    [200, { healthStatus: 'unhealthy' }],
-  ]);
+  const api = await standIn([appliedFile(databaseDocument('orders', 'unhealthy'))]);
   const file = 'database: orders\nengine: postgres';
-  expect(await runWindlass('apply -f - --timeout 1s', api.env, file)).toMatchObject({ code: 4 });
+  expect(await runWindlass('apply -f - --timeout 1s', api.env, file)).toMatchObject({
+    code: 4,
+    stderr: expect.stringContaining('waiting for database orders'),
+  });
 });
 
 it.each([
