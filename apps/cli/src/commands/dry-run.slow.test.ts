@@ -157,6 +157,21 @@ it('checks all of a document that takes over the host of an earlier one', async 
     expect(await run('apply --dry-run', app('old', served), taker)).toMatch(/^0 /);
 });
 
+it('only lets a document take a host that the file gives up', async () => {
+  const served = {
+    readinessProbe: { tcpSocket: { port: 80 } },
+    service: { ports: [{ port: 80 }] },
+  };
+  const at = (host: string) => ({ ...served, ingress: { host: `${host}.example.com` } });
+  await run('apply', app('leaver', at('given')), app('keeper', at('kept')));
+  const moved = app('leaver', served);
+  expect(await run('apply --no-wait', moved, app('heir', at('kept')))).toMatch(
+    /^3 .*deployment heir.*ingress.host is used .* keeper/s,
+  );
+  expect(await run('apply --dry-run', app('leaver', at('given')))).toContain('unchanged');
+  expect(await run('apply --accept-risk', moved, app('heir', at('given')))).toMatch(/^0 /);
+});
+
 it('knows the service account that an earlier document creates', async () => {
   const account = { serviceAccountName: 'robot' };
   const file = [app('a', account, { createServiceAccount: true }), app('b', account)];
@@ -172,7 +187,7 @@ it('only says that a shared claim was not deleted if it stays', async () => {
   expect(await hasClaim('photos')).toBe(false);
 });
 
-it('rejects `earlier` in a real change', async () => {
+it('rejects the removed field `earlier`', async () => {
   const response = await fetch(`${url}/api/v1/deployments/eager.${namespace}`, {
     method: 'PUT',
     headers: { 'x-user-id': 'ada', 'content-type': 'application/json' },
@@ -240,12 +255,22 @@ describe('under a ResourceQuota', () => {
     expect(output).toMatch(/^3 (?!.*warning).*can never fit/s);
   });
 
-  it('returns what a deletion frees', async () => {
-    const path = `${url}/api/v1/deployments/large.${namespace}?dryRun=server`;
-    const response = await fetch(path, { method: 'DELETE', headers: { 'x-user-id': 'ada' } });
-    const freed = { resource: 'requests.memory', nanos: String(-600n * 2n ** 20n * 10n ** 9n) };
-    expect(await response.json()).toMatchObject({
-      effects: { quotaIncreases: expect.arrayContaining([freed]) },
+  it('counts what an assumed deletion frees', async () => {
+    const toName = (name: string) => `${name}.${namespace}`;
+    const body = { image: 'shop:1', strategy: { type: 'Recreate' }, ...needs('800Mi') };
+    const documents = [{ kind: 'deployment', name: toName('little'), body }];
+    const check = async (assumeDeleted: string[]) => {
+      const response = await fetch(`${url}/api/v1/files?dryRun=server`, {
+        method: 'POST',
+        headers: { 'x-user-id': 'ada', 'content-type': 'application/json' },
+        body: JSON.stringify({ documents, assumeDeleted }),
+      });
+      return response.json();
+    };
+    expect(await check([])).toMatchObject({ valid: false });
+    expect(await check([toName('large')])).toMatchObject({
+      valid: true,
+      documents: [{ warnings: [] }],
     });
   });
 
