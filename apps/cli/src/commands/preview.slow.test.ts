@@ -99,6 +99,13 @@ async function readInCluster(kind: string, path: string): Promise<string> {
   return (await kubectl(`-n ${pool}-1 get ${kind} -o 'jsonpath={.items[*]${path}}'`)).trim();
 }
 
+async function closePreview(name: string): Promise<void> {
+  await run(`preview down ${name}`);
+  await eventually(async () => (await run('get previews')).stdout.includes(' free '), {
+    deadlineMs: 90_000,
+  });
+}
+
 describe('a preview', { timeout: 240_000 }, () => {
   it('frees its place if its first `up` is rejected', async () => {
     const site = buildSite('web', { replicas: -1 });
@@ -125,7 +132,7 @@ describe('a preview', { timeout: 240_000 }, () => {
     const running = await run(`${up} --set TAG=1.0 --run-jobs`, 'API_KEY=sesame');
     expect(running).toMatchObject({ code: 0, stderr: expect.not.stringContaining('suspended') });
     expect(await readSuspended()).toBe('false');
-    const { stderr } = await run(`apply -f ${shop}/shop.yaml --set TAG=1.0 --preview pr-481`);
+    const { stderr } = await run(`${up} --set TAG=1.0`, 'API_KEY=sesame');
     expect(stderr).toContain('Cron jobs are suspended in a preview: worker/nightly.');
     expect(await readSuspended()).toBe('true');
   });
@@ -256,10 +263,7 @@ describe('a preview', { timeout: 240_000 }, () => {
   it('opens from the production file of "From Compose to a URL", with its secret', async () => {
     saveGuideFile();
     const script = shellExamples(firstGuide).find((each) => each.includes('preview up')) ?? '';
-    await run('preview down pr-481');
-    await eventually(async () => (await run('get previews')).stdout.includes(' free '), {
-      deadlineMs: 90_000,
-    });
+    await closePreview('pr-481');
 
     const output = await runExample(script, { cwd: shop, env: { ...env, REPOSITORY: 'shop' } });
     expect(output).toBe(`https://pr-1.${pool}.example.net/\n`);
@@ -267,5 +271,103 @@ describe('a preview', { timeout: 240_000 }, () => {
       image: 'shop:1.0',
     });
     expect((await run('secret list --preview pr-1')).stdout).toMatch(/^shop .*API_KEY$/m);
+  });
+});
+
+describe('five simultaneous `up` of one preview', { timeout: 240_000 }, () => {
+  beforeAll(() => closePreview('pr-1'));
+
+  it.for([
+    ['that is new', 'shop:1'],
+    ['with a new tag', 'shop:2'],
+  ])('all succeed for a preview %s', async ([, image]) => {
+    const variables = [{ name: 'DATABASE_URL', database: { name: 'orders', key: 'url' } }];
+    const file = toFile(
+      { database: 'orders', engine: 'postgres' },
+      { deployment: 'web', image, env: variables, release: { command: ['migrate'] } },
+      { deployment: 'worker', image, env: variables },
+    );
+    const results = await Promise.all(
+      Array.from({ length: 5 }, () => run('preview up pr-2 -f -', file)),
+    );
+    expect(results.filter(({ code }) => code !== 0)).toEqual([]);
+    const images = await readInCluster('deployments', '.spec.template.spec.containers[0].image');
+    expect(images).toBe(`${image} ${image}`);
+  });
+});
+
+describe('the cron jobs of a preview', { timeout: 240_000 }, () => {
+  const jobs = [{ name: 'nightly', schedule: '0 3 * * *', command: ['report'] }];
+  const toSpec = (image: string) => ({ image, jobs });
+  const toWorker = (image: string) => toFile({ deployment: 'worker', ...toSpec(image) });
+  /** A revision whose jobs were running. */
+  let revision: number;
+
+  async function send(method: string, path: string, body: object) {
+    const response = await fetch(`${env['WINDLASS_URL']}/api/v1/deployments/${path}?wait=rollout`, {
+      method,
+      headers: { 'x-user-id': pool, 'content-type': 'application/json' },
+      body: JSON.stringify(body),
+    });
+    expect(await response.json()).toMatchObject({ status: 'SUCCESS' });
+  }
+
+  /** Each path sets another image, which shows that the CronJob comes from that change. */
+  async function changeOnEveryPath(tag: string): Promise<Record<string, string | undefined>> {
+    const suspended: Record<string, string | undefined> = {};
+    const record = async (path: string, image: string) => {
+      const fields = '{.spec.jobTemplate.spec.template.spec.containers[0].image}={.spec.suspend}';
+      const format = `jsonpath={range .items[*]}${fields} {end}`;
+      const found = await kubectl(`-n ${pool}-1 get cronjobs -o '${format}'`);
+      suspended[path] = new RegExp(`${image}=(\\w*)`).exec(found)?.[1];
+    };
+    const [worker, toImage] = [`worker.${pool}-1`, (path: string) => `${path}:${tag}`];
+
+    await send('PUT', worker, toSpec(toImage('put')));
+    await record('put', toImage('put'));
+    const { requestId } = await readJson('get deployment worker --preview pr-3');
+    await send('PATCH', `requests/${requestId}`, toSpec(toImage('patch')));
+    await record('patch', toImage('patch'));
+    await readJson(`rollback worker ${revision} --preview pr-3`);
+    await record('rollback', 'first:1');
+    await readJson('apply -f - --preview pr-3', toWorker(toImage('apply')));
+    await record('apply', toImage('apply'));
+    const identifier = `${tag}.${pool}-1`;
+    await send('POST', 'requests/create', { identifier, ...toSpec(toImage('create')) });
+    await record('create', toImage('create'));
+    return suspended;
+  }
+
+  const onEveryPath = (value: string) =>
+    Object.fromEntries(
+      ['put', 'patch', 'rollback', 'apply', 'create'].map((each) => [each, value]),
+    );
+
+  beforeAll(() => closePreview('pr-2'));
+
+  it('run after every kind of change if the last `up` had --run-jobs', async () => {
+    await readJson('preview up pr-3 -f - --run-jobs', toWorker('first:1'));
+    ({ revision } = await readJson('get deployment worker --preview pr-3'));
+    expect(await changeOnEveryPath('running')).toEqual(onEveryPath('false'));
+  });
+
+  it('are suspended by every kind of change otherwise', async () => {
+    await readJson('preview up pr-3 -f -', toWorker('second:1'));
+    expect(await changeOnEveryPath('suspended')).toEqual(onEveryPath('true'));
+    const { stderr } = await run('apply -f - --preview pr-3', toWorker('third:1'));
+    expect(stderr).toContain('Cron jobs are suspended in a preview: worker/nightly.');
+  });
+
+  it("don't run in the next preview of that namespace", async () => {
+    await readJson('preview up pr-3 -f - --run-jobs', toWorker('fourth:1'));
+    await closePreview('pr-3');
+    // `up` would store a choice of its own, so this opens the preview without it.
+    await eventually(async () => {
+      const init = { method: 'PUT', headers: { 'x-user-id': pool } };
+      const response = await fetch(`${env['WINDLASS_URL']}/api/v1/previews/${pool}/pr-4`, init);
+      expect(await response.json()).toMatchObject({ state: 'open', namespace: `${pool}-1` });
+    });
+    await readJson('apply -f - --preview pr-4', toWorker('next:1'));
+    expect(await readInCluster('cronjobs', '.spec.suspend')).toBe('true');
   });
 });
