@@ -27,7 +27,7 @@ export function appliedFile(...documents: { readonly state: string }[]): StubRes
 
 /** @param problems those of each document, which is a deployment */
 export function fileDryRun(...problems: (readonly object[])[]): StubResponse {
-  const result = { changes: [], diff: [] };
+  const result = { valid: true, problems: [], changes: [], diff: [] };
   const documents = toDocuments(
     problems.map((own) => ({ kind: 'deployment', name: 'web', problems: withTexts(own), result })),
   );
