@@ -6,14 +6,14 @@
 
 import { bodyOf } from '@windlass/api-client';
 import { raceDeadline, required, routeRoles } from '@windlass/base';
-import { combineFailures, Failure, toFailure } from '../failure.ts';
+import { combineFailures, Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { type Document, databaseBody, findPlaceholders } from '../text/documents.ts';
 import { type AppliedFile, listVersions } from '../text/file-progress.ts';
 import { warnIfArchiveEnds } from './databases.ts';
 import { printDryRun } from './dry-run.ts';
-import { findFailures, listChanges, toViews, type Verdict } from './file-verdict.ts';
+import { findFailures, listChanges, toSoakVerdict, toViews, type Verdict } from './file-verdict.ts';
 import { type FileOptions, resolveDocuments } from './files.ts';
 import { followFile } from './follow-file.ts';
 import { suggestRestart } from './image.ts';
@@ -78,12 +78,6 @@ async function release(given: Session, outgoing: Outgoing, options: ApplyOptions
   } finally {
     noteLeftovers(session, accepted.leftovers);
   }
-}
-
-function toSoakVerdict({ advice }: Session, error: unknown): Verdict {
-  const failure = toFailure(error, advice);
-  const objection = failure.podCauses === null ? 'the pods have not failed' : null;
-  return { failures: [failure], objection };
 }
 
 /** Rolls back if requested, and returns the error of the command. */

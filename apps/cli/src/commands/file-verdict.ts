@@ -153,7 +153,7 @@ function findObjection(
 ): string | null {
   const objections = failures.map(({ code, externalCause }, position) => {
     if (externalCause !== undefined && culprits[position]?.kind === 'deployment')
-      return `the pods fail because of a ${externalCause}, so a rollback is unlikely to help`;
+      return describeExternalCause(externalCause);
     if (code === 'conflict') return 'the new version is not at fault';
     const culprit = culprits[position];
     const isReplaced =
@@ -164,6 +164,18 @@ function findObjection(
     return isReplaced ? 'a later change may need the new version of the others' : null;
   });
   return objections.includes(null) ? null : (objections[0] ?? null);
+}
+
+export function toSoakVerdict({ advice }: Session, error: unknown): Verdict {
+  const failure = toFailure(error, advice);
+  const { podCauses, externalCause } = failure;
+  if (podCauses === null) return { failures: [failure], objection: 'the pods have not failed' };
+  const objection = externalCause === undefined ? null : describeExternalCause(externalCause);
+  return { failures: [failure], objection };
+}
+
+function describeExternalCause(cause: string): string {
+  return `the pods fail because of a ${cause}, so a rollback is unlikely to help`;
 }
 
 function describeTimeout(
