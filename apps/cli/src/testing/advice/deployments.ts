@@ -165,18 +165,19 @@ export function testDeploymentAdvice(): void {
 
   it('shows the log of a failed release, and warns before a rollback past releases', async () => {
     await createDatabase('data');
-    const apply = (tag: number, script: string, flags = '') => {
+    const apply = (tag: number, script: string) => {
       const pod = `image: a:${tag}\nenv: [{name: DB, database: {name: data, key: host}}]`;
       const app = `deployment: app\n${pod}\nrelease: {command: [sh, -c, "${script}"]}`;
-      return run('ada', `apply -f - -n ${shop}${flags}`, `${app}\n---\ndeployment: next\n${pod}`);
+      return run('ada', `apply -f - -n ${shop}`, `${app}\n---\ndeployment: next\n${pod}`);
     };
     expect(await apply(1, 'echo 7 > /dev/termination-log')).toMatch(/\| .*release has succeeded/s);
     await apply(2, 'echo 8 > /dev/termination-log');
-    const failed = await apply(3, 'exit 3', ' --no-wait');
+    const failed = await apply(3, 'exit 3');
     expect(failed).toMatch(
       /\| .*Revision 3 of app.* failed.*3 may have changed the database data/s,
     );
-    expect(await run('ada', 'get revisions next')).not.toContain('a:3');
+    expect(failed).toMatch(/deployment next.*: still on revision 2 \(a:2\).* 3 was not applied/);
+    expect(await kubectl('get deployment next -o jsonpath={..image}')).toBe('a:2');
     expect(await follow('viewer', failed)).toContainEqual(
       expect.stringContaining('logs app --run app-release-3-'),
     );
