@@ -19,12 +19,13 @@
  * 14. Writing the same thing differently never changes that verdict.
  * 15. Every warning has a cause, so an ordinary, correct change gets none.
  * 16. A suggested command is accepted, and doesn't lead back to the same advice.
- * 17. The dry run of a file with several documents predicts what they do, one after the other.
+ * 17. The dry run of a file with several documents predicts its result. A rejected one changes nothing.
+ * 18. A file follows its `dependsOn`, a failed release holds it back, and no revision keeps waiting.
  *
  * The short run has fixed seeds. SEARCH_MINUTES=30 searches with new ones, and shrinks a failure to
  * a few steps. SEARCH_SEED repeats a seed that it has printed. `-t references` runs only
  * the searches in which secrets, volume claims, databases, ports and certificates change and vanish,
- * `-t documents` only that with files of several documents, and `-t quota` those under a quota.
+ * `-t documents` only those with files of several documents, and `-t quota` those under a quota.
  */
 
 import { randomBytes, randomInt } from 'node:crypto';
@@ -51,6 +52,7 @@ import {
   knownDocumentSteps,
   runDocumentSteps,
 } from './testing/search/documents.ts';
+import { anyQuotaFiles, knownQuotaFiles, runQuotaFiles } from './testing/search/file-quotas.ts';
 import { anyFields, type Fields, storageClassName } from './testing/search/files.ts';
 import { migrationSteps } from './testing/search/migrations.ts';
 import { outageSteps } from './testing/search/nodes.ts';
@@ -114,7 +116,7 @@ beforeAll(async () => {
   const kube = cleanups.adopt(kubeRequester(kubeconfigPath), ({ close }) => close());
   await createStorageClass(kube);
   const admissions = new Map<string, Admission>();
-  for (const _seed of [...seeds, ...referenceSeeds, firstSeed, firstSeed])
+  for (const _seed of [...seeds, ...referenceSeeds, firstSeed, firstSeed, firstSeed])
     admissions.set(use(await testKubernetes()).namespace, { active: new Set(), writes: [] });
   cleanups.defer(await startWebhook(kube, source, admissions));
   for (const namespace of [source, ...admissions.keys()]) {
@@ -236,8 +238,8 @@ async function search<Value>(
 }
 
 const options = { timeout: searchMs + 600_000 };
-// The long run has more searches than Vitest runs at once by default.
-if (searchMs > 0) vi.setConfig({ maxConcurrency: seeds.length + 3 });
+// There are more searches than Vitest runs at once by default.
+vi.setConfig({ maxConcurrency: seeds.length + 4 });
 
 it.concurrent.for(seeds)('finds nothing with the seed %i', options, async (seed) => {
   const lane = required(worlds[seeds.indexOf(seed)], 'a namespace');
@@ -270,4 +272,10 @@ it.concurrent('finds nothing under a small quota', options, async () => {
   const lane = required(worlds.at(-2), 'a namespace');
   const run = (value: typeof knownQuotaSequence) => runQuotaSequence(withNewName(lane), value);
   expect(await search(firstSeed, anyQuotaSequence, run, [[knownQuotaSequence]])).toBeGreaterThan(0);
+});
+
+it.concurrent('finds nothing with several documents under a small quota', options, async () => {
+  const lane = required(worlds.at(-3), 'a namespace');
+  const run = (value: typeof knownQuotaFiles) => runQuotaFiles(withNewName(lane), value);
+  expect(await search(firstSeed, anyQuotaFiles, run, [[knownQuotaFiles]])).toBeGreaterThan(0);
 });

@@ -1,14 +1,30 @@
 /**
- * Check 17: files of several documents, whose deployments share claims, hosts, a service account and
- * databases. These steps predict nothing. They compare a file's dry run with what its documents do.
+ * Checks 17 and 18: files of several documents, whose deployments share claims, hosts, a service
+ * account and databases, depend on each other, and have releases. These steps compare a file's dry
+ * run with what the file does.
  */
 // oxlint-disable vitest/no-standalone-expect -- the steps run inside the search's test
 import type { Schemas } from '@windlass/api-client';
+import { required } from '@windlass/base';
 import type { Deployment, Ingress, PersistentVolumeClaim } from '@windlass/kube-model';
 import { eventually } from '@windlass/testkit';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { applyLine, type Result, soon, type World, windlass } from './checks.ts';
+import {
+  expectHeldBack,
+  expectNoOpenRevisions,
+  expectWholeFile,
+  hasCycle,
+  hasFailingRelease,
+  type Item,
+  listDependencies,
+  readHistories,
+  readImages,
+  readPlan,
+  releases,
+  runFile,
+} from './file-order.ts';
 import { storageClassName } from './files.ts';
 import { isRefusal } from './harm.ts';
 import { list, toPath } from './objects.ts';
@@ -30,6 +46,8 @@ const anyApp = fc.record(
     host: rarely(fc.constantFrom('www', 'blog')),
     account: rarely(fc.constantFrom('creates', 'uses')),
     database: rarely(fc.constantFrom(...stores)),
+    dependsOn: rarely(fc.constantFrom(...names)),
+    release: rarely(fc.constantFrom('works', 'works', 'fails')),
   },
   { noNullPrototype: true },
 );
@@ -41,12 +59,14 @@ type Step = { toString: () => string; run: (world: World) => Promise<void> };
 
 const toName = ({ name }: World, suffix: string) => `${name}-${suffix}`;
 
-function toDeploymentDocument(world: World, app: App, image: string) {
+function toDeploymentDocument(world: World, app: App, apps: readonly App[], image: string) {
   const claimName = app.claim && toName(world, app.claim);
   const { accessMode } = app;
   return {
     deployment: toName(world, app.name),
     image,
+    dependsOn: listDependencies(app, apps).map((name) => toName(world, name)),
+    release: app.release && releases[app.release],
     replicas: app.replicas ?? 1,
     strategy: { type: 'Recreate' },
     labels: { volumes: 'simulated' },
@@ -72,18 +92,19 @@ function toDatabaseDocuments(world: World, apps: readonly App[]) {
   return used.map((store) => ({ database: toName(world, store), engine: 'mysql', storage: '1Gi' }));
 }
 
-const run = (world: World, line: string, ...items: object[]) =>
-  windlass(world, line, JSON.stringify({ items }));
-
 async function readCluster(world: World) {
-  const [deployments, ingresses, claims, databases] = await Promise.all([
+  const [deployments, ingresses, claims, databases, histories] = await Promise.all([
     list<Deployment>(world, 'deployments'),
     list<Ingress>(world, 'ingresses'),
     list<PersistentVolumeClaim>(world, 'persistentvolumeclaims'),
     windlass(world, 'get databases -o name'),
+    readHistories(
+      world,
+      names.map((name) => toName(world, name)),
+    ),
   ]);
   const objects = [...deployments, ...ingresses, ...claims];
-  return { objects: objects.map(({ spec }) => spec), databases: databases.stdout };
+  return { objects: objects.map(({ spec }) => spec), databases: databases.stdout, histories };
 }
 
 /** Only the check of a whole file knows that a store is new, so the worker can't repeat this. */
@@ -111,10 +132,14 @@ async function expectPredictedWarnings(world: World, name: string, dryRun: Resul
   ).toEqual({ unexpected: [], untrue: [] });
 }
 
-/** Applies the documents one by one, until one is rejected. */
-async function expectTrueRejection(world: World, items: readonly object[], dryRun: Result) {
-  for (const item of items) {
-    const { code } = await run(world, `${applyLine} --accept-risk`, item);
+/** Applies the documents one by one, in the order of their check, until one is rejected. */
+async function expectTrueRejection(world: World, items: readonly Item[], dryRun: Result) {
+  for (const { index } of await readPlan(world, items)) {
+    const item = required(items[index], 'a document');
+    // A release that fails would pass for a rejection.
+    const release = 'deployment' in item && item.release ? releases.works : undefined;
+    const alone = { ...item, dependsOn: undefined, release };
+    const { code } = await runFile(world, `${applyLine} --accept-risk`, alone);
     if (code !== 0) return;
   }
   expect.fail(`check 17: a file is only rejected if one of its documents is\n${dryRun.stderr}`);
@@ -126,28 +151,38 @@ const applyFile = (apps: readonly App[]): Step => ({
   toString: () => `\napply ${JSON.stringify(apps)}`,
   run: async (world) => {
     const image = `shop:1.${++imageCount}`;
-    const deployments = apps.map((app) => toDeploymentDocument(world, app, image));
+    const deployments = apps.map((app) => toDeploymentDocument(world, app, apps, image));
     const items = [...toDatabaseDocuments(world, apps), ...deployments];
     const before = await readCluster(world);
     let line = applyLine;
-    let dryRun = await run(world, `${line} --dry-run`, ...items);
+    let dryRun = await runFile(world, `${line} --dry-run`, ...items);
     if (dryRun.code !== 0) {
-      const { code } = await run(world, line, ...items);
+      const { code } = await runFile(world, line, ...items);
       expect([code, await readCluster(world)], 'check 17: a rejected file changes nothing').toEqual(
         [dryRun.code, before],
       );
     }
+    if (hasCycle(deployments)) {
+      expect(dryRun.stderr, 'check 18: a cycle is rejected').toContain('must not form a cycle');
+      return;
+    }
     if (isRefusal(dryRun)) {
       line += ' --accept-risk';
-      dryRun = await run(world, `${line} --dry-run`, ...items);
+      dryRun = await runFile(world, `${line} --dry-run`, ...items);
     }
     if (dryRun.code !== 0) return expectTrueRejection(world, items, dryRun);
 
-    const { code, stderr } = await run(world, line, ...items);
+    const [plan, images] = [await readPlan(world, items), await readImages(world)];
+    const { code, stderr } = await runFile(world, line, ...items);
     // Simulated pods start without their claim, but Windlass still reports that it is missing.
     const wasForetold = /was rolled out, but/.test(stderr) && dryRun.stderr.includes('warning: ');
-    if (wasForetold) return;
+    if (wasForetold) return expectNoOpenRevisions(world, deployments);
+    if (deployments.some(hasFailingRelease)) {
+      expect(`${code} ${stderr}`, 'check 18: a failed release fails the file').toMatch(/^1 /);
+      return expectHeldBack(world, items, plan, images);
+    }
     expect(`${code} ${stderr}`, 'check 17: an accepted file never fails halfway').toMatch(/^0 /);
+    await expectWholeFile(world, deployments);
     for (const { deployment } of deployments)
       await expectPredictedWarnings(world, deployment, dryRun);
   },
@@ -161,7 +196,7 @@ const deleteFile = (chosen: readonly string[]): Step => ({
       .map((name) => ({ deployment: toName(world, name), image: 'shop:1' }))
       .filter(({ deployment }) => existing.includes(deployment));
     if (items.length === 0) return;
-    const { code, stderr } = await run(world, 'delete -f - --delete-data --yes', ...items);
+    const { code, stderr } = await runFile(world, 'delete -f - --delete-data --yes', ...items);
     expect(`${code} ${stderr}`, 'check 4: no failure without a cause').toMatch(/^0 /);
     const claims = await eventually(() => listSettledClaims(world), soon);
     const kept = [...stderr.matchAll(/claim (\S+) was not deleted/g)].map(([, name]) => name);
@@ -205,7 +240,20 @@ export const knownDocumentSteps = [
     { name: 'a', ...once, claim: 'y', database: 'x', account: 'creates' },
     { name: 'b', ...once, claim: 'y', host: 'www', account: 'uses' },
   ]),
+  applyFile([
+    { name: 'a', dependsOn: 'b' },
+    { name: 'b', dependsOn: 'a' },
+  ]),
+  applyFile([
+    { name: 'a', ...once, claim: 'y', database: 'x', account: 'creates' },
+    { name: 'c', dependsOn: 'b' },
+    { name: 'b', ...once, claim: 'y', host: 'www', account: 'uses', release: 'fails' },
+  ]),
   deleteFile(['a', 'b']),
+  applyFile([
+    { name: 'a', dependsOn: 'c' },
+    { name: 'c', release: 'works' },
+  ]),
 ];
 
 export async function runDocumentSteps(world: World, steps: readonly Step[]) {

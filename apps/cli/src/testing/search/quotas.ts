@@ -12,8 +12,8 @@ import { list, listAll, toPath } from './objects.ts';
 import { remove } from './users.ts';
 import { dryRun, expectAgreement, sendAnyway, toRequest } from './verdicts.ts';
 
-const limitMi = 1_024;
-const strategies = {
+export const limitMi = 1_024;
+export const strategies = {
   surge: { type: 'RollingUpdate' },
   replace: { type: 'RollingUpdate', maxSurge: 0, maxUnavailable: 1 },
   recreate: { type: 'Recreate' },
@@ -70,16 +70,19 @@ export const knownQuotaSequence: QuotaSequence = {
 
 type State = { size: Size; counter: number; readonly otherMi: number };
 
+export const toNeeds = (amountMi: number) => ({
+  resources: { requests: { memory: `${amountMi}Mi` } },
+});
+
 function toDocument({ name }: World, size: Size, counter: number): string {
-  const needs = (amountMi: number) => ({ resources: { requests: { memory: `${amountMi}Mi` } } });
-  const job = { name: 'report', schedule: '0 4 29 2 *', args: ['report'], ...needs(size.jobMi) };
+  const job = { name: 'report', schedule: '0 4 29 2 *', args: ['report'], ...toNeeds(size.jobMi) };
   return JSON.stringify({
     deployment: name,
     image: `shop:1.${counter}`,
     replicas: size.replicas,
     strategy: strategies[size.strategy],
-    ...needs(size.podMi),
-    ...(size.releaseMi > 0 && { release: { args: ['migrate'], ...needs(size.releaseMi) } }),
+    ...toNeeds(size.podMi),
+    ...(size.releaseMi > 0 && { release: { args: ['migrate'], ...toNeeds(size.releaseMi) } }),
     ...(size.jobMi > 0 && { jobs: [job] }),
   });
 }
