@@ -79,6 +79,9 @@ function toDocuments(world: World, apps: readonly App[], image: string) {
   }));
 }
 
+/** Otherwise, a check that warns too often would pass, because no such file is applied. */
+const knownResults = [true, true, false, true];
+
 export async function runQuotaFiles(world: World, files: QuotaFiles) {
   const quota = { metadata: { name: 'small' }, spec: { hard: { memory: `${limitMi}Mi` } } };
   const running = new Map<string, App>();
@@ -86,8 +89,12 @@ export async function runQuotaFiles(world: World, files: QuotaFiles) {
     await world.kube.send('POST', toPath(world, 'resourcequotas'), quota);
     for (const [position, apps] of files.entries()) {
       await expectUsage(world, running);
-      if (!(await applyFile(world, running, apps, `shop:1.${position}`))) continue;
-      for (const app of apps) running.set(app.name, app);
+      const isApplied = await applyFile(world, running, apps, `shop:1.${position}`);
+      if (files === knownQuotaFiles)
+        expect(isApplied, `check 15: file ${position} is applied if it fits`).toBe(
+          knownResults[position],
+        );
+      if (isApplied) for (const app of apps) running.set(app.name, app);
     }
     await expectUsage(world, running);
   } finally {
