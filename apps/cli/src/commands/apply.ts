@@ -10,7 +10,7 @@ import { combineFailures, Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { type Document, databaseBody, findPlaceholders } from '../text/documents.ts';
-import { type AppliedFile, listVersions } from '../text/file-progress.ts';
+import { type AppliedFile, isDeployment, listVersions } from '../text/file-progress.ts';
 import { warnIfArchiveEnds } from './databases.ts';
 import { printDryRun } from './dry-run.ts';
 import { findFailures, listChanges, toSoakVerdict, toViews, type Verdict } from './file-verdict.ts';
@@ -73,7 +73,8 @@ async function release(given: Session, outgoing: Outgoing, options: ApplyOptions
       (await findFailures(session, outgoing.documents, followed)) ??
       (await soak(session, changes, options).then(() => null, toSoakVerdict.bind(null, session)));
     if (verdict !== null) throw await conclude(session, file, verdict, options);
-    suggestRestart(session, changes);
+    // A repeated run changes nothing, but may have followed the rollouts of the first one.
+    if (accepted.state === 'succeeded') suggestRestart(session, changes);
     return toViews(session, file, options);
   } finally {
     noteLeftovers(session, accepted.leftovers);
@@ -128,6 +129,8 @@ async function describeInterruption(
     return 'Stopped before the API confirmed the file. Either all of it continues in the background, or nothing was changed. To find out, repeat this command.';
   const { value, isCurrent } = await readLast(session, accepted);
   const next = rollbackOnFailure ? 'follow it, and to roll it back if it fails' : 'follow it';
-  const text = `Stopped waiting. The whole file continues in the background. To ${next}, repeat this command.`;
+  const hasRelease = value.documents.filter(isDeployment).some(({ result }) => result.spec.release);
+  const retry = hasRelease ? ' If a release has failed by then, that runs it again.' : '';
+  const text = `Stopped waiting. The whole file continues in the background. To ${next}, repeat this command.${retry}`;
   return [text, ...listVersions(value, isCurrent)].join('\n  ');
 }

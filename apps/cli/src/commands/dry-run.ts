@@ -40,10 +40,13 @@ export async function printDryRun(
 }
 
 function toView(session: Session, document: Document, checked: Checked): View {
-  const { name, isNew, result, warnings, waitsFor, message } = checked;
+  const { name, isNew, changed, result, warnings, waitsFor, message } = checked;
   if (result === null) throw new Error('a valid document has no result');
   if ('operations' in result) return toDatabaseView(document, isNew, result);
-  const view = dryRunView(session, name, isNew ? 'created' : 'updated', result);
+  // After a failed revision, the running spec gets a new one, which clears the failure.
+  const isRepeat = changed && result.changes.length === 0 && result.diff.length === 0;
+  const verb = isRepeat ? 'applied again' : 'updated';
+  const view = dryRunView(session, name, isNew ? 'created' : verb, result);
   const data = { deployment: name, ...result, warnings, waitsFor };
   return {
     ...view,
