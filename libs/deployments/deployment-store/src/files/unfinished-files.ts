@@ -1,11 +1,9 @@
 /** For the overview: the deployments whose part of a file was cancelled by a later change. */
 import { sql } from '@windlass/postgres/sql';
 
-/** SQL: the member `m` was cancelled by a rollback, and the rest of its file is undone too. */
+/** SQL: the rest of the file of the member `m` has failed or was rolled back, so nothing is mixed. */
 const isWholeFileUndone = sql`(
-  EXISTS (SELECT FROM revisions
-           WHERE identifier = m.identifier AND revision = m.revision + 1 AND operation = 'ROLLBACK')
-  AND (SELECT bool_and(EXISTS (
+      (SELECT bool_and(EXISTS (
                 SELECT FROM revisions r
                  WHERE r.identifier = o.identifier
                    AND ((r.revision = o.revision AND r.status = 'FAILURE')
