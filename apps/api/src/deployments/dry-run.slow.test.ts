@@ -1,6 +1,6 @@
 /** Dry runs, against a real API server. */
-import { deployments } from '@windlass/kube';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { deployments, KubeError } from '@windlass/kube';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createDeploymentCalls } from '../testing/deployment-calls.ts';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
 import { finishOldestRevision, showDeployment } from '../testing/worker-stand-in.ts';
@@ -243,4 +243,13 @@ describe('?dryRun=server', () => {
     expect(elsewhere.body.valid).toBe(false);
     expect(elsewhere.body.problems[0]).toMatchObject({ code: 'refused-by-kubernetes' });
   });
+});
+
+it('accepts a file if the cluster only denies the API its dry runs', async () => {
+  const message = 'web is forbidden: User "api" cannot create resource "deployments"';
+  const denial = new KubeError({ operation: 'test', status: 403, reason: 'Forbidden', message });
+  using denied = vi.spyOn(api.kube(), 'create').mockRejectedValue(denial);
+  const body = { documents: [{ kind: 'deployment', name: 'denied', body: { image: 'a:1' } }] };
+  expect((await api.call('alice', 'POST', '/api/v1/files', { body })).status).toBe(202);
+  expect(denied).toHaveBeenCalled();
 });

@@ -65,7 +65,10 @@ describe.concurrent('a file', () => {
     expect(await listTags('order')).toEqual(['gateway=1', 'orders=1']);
   });
 
-  it.each(['SIGTERM', 'SIGKILL'] as const)('is finished by the server after %s', async (signal) => {
+  it.each([
+    ['SIGTERM', /The whole file continues.*runs it again.*-web: still on revision 1 \(app:1\)/s],
+    ['SIGKILL', /Waiting for 2 documents/],
+  ] as const)('is finished by the server after %s', async (signal, lastWords) => {
     const name = signal.toLowerCase();
     const toItems = (tag: number, script: string) => [
       item(`${name}-web`, tag),
@@ -75,11 +78,7 @@ describe.concurrent('a file', () => {
     const { child, seen, exited } = await startApply(write(`${name}.json`, toItems(2, 'sleep 30')));
     child.kill(signal);
     await exited;
-    if (signal === 'SIGTERM') {
-      expect(seen.stderr).toMatch(
-        /The whole file continues.*-web: still on revision 1 \(app:1\); the file's revision 2 continues/s,
-      );
-    }
+    expect(seen.stderr).toMatch(lastWords);
     await awaitTags(name, ['api=2', 'web=2']);
   });
 
@@ -109,6 +108,9 @@ describe.concurrent('a file', () => {
       /^1 .*schema-gateway: still on revision 1 \(app:1\); the file's revision 2 was not applied/s,
     );
     expect(await listTags('schema')).toEqual(['gateway=1', 'orders=1']);
+    expect(await apply(toItems(1, 'true'), ' --dry-run')).toContain(
+      'gateway would be applied again',
+    );
   });
 
   it('makes its repair while an unchanged deployment is broken, and checks that one too', async () => {
@@ -146,6 +148,11 @@ describe.concurrent('a file', () => {
     expect(await exited).toEqual([3, null]);
     expect(seen.stderr).toContain('scaled-web: on revision 3 (app:1), from a later change');
     expect(await failing('status')).toMatch(/scaled-web.*scaled\.json is unfinished/s);
+    await windlass('rollback scaled-api --yes');
+    await eventually(
+      async () => expect(await failing('status')).not.toContain('scaled.json'),
+      patiently,
+    );
   });
 
   it('is rolled back if a worker rejects a document after it was accepted', async () => {

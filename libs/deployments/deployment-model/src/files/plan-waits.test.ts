@@ -225,7 +225,7 @@ describe('a deployment waits', () => {
 describe('any file', () => {
   function generate(seed: number): Record<string, Given> {
     const random = seededRandom(seed);
-    const maybe = <Value extends object>(value: Value) => (random.next() < 0.3 ? value : {});
+    const maybe = (value: object) => (random.next() < 0.3 ? value : {});
     const pick = () => `d${Math.floor(random.next() * 7)}`;
     const isQuotaTight = random.next() < 0.2;
     const entries = Array.from({ length: 7 }, (_, index): [string, Given] => {
