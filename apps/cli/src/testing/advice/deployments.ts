@@ -187,7 +187,7 @@ export function testDeploymentAdvice(): void {
     expect(await run('ada', 'rollback app')).toMatch(/past 1 release.*unchanged: a:2 stays/s);
     const warning = /past 2 releases.*a:1.*Revision 3 of app .*with code 3.*Revision 2 .*7 -> 8/s;
     const env = { WINDLASS_URL: url, WINDLASS_USER: 'ada' };
-    const declined = await runWindlass('rollback next', env, '', { prompt: async () => 'n' });
+    const declined = await runWindlass('rollback next 1', env, '', { prompt: async () => 'n' });
     expect(declined.stderr).toMatch(warning);
     expect(declined.stderr).toContain('No backup of data');
     const { stdout } = await start('ada', 'rollback app 1 --no-wait -o json');
