@@ -55,10 +55,15 @@ describe.concurrent('other advice', () => {
       `delete namespace ${doomed} --wait=false`,
     );
     await why('admin', 'gone', /namespace \S+ was deleted.*namespace \S+ was deleted/s);
-    expect(await run('viewer', 'status')).toMatch(/^! {2}deployment gone in \S+: /m);
-    await sql(`UPDATE deployments SET health_since = now() - interval '1 h' WHERE identifier = 'gone.${doomed}';
-               UPDATE databases SET health_since = now() - interval '1 h' WHERE name = 'gone.${doomed}'`);
-    expect(await run('viewer', 'status')).not.toMatch(/ gone in \S+: /);
+    // Viewers share a read in progress, which another test may have started before the change.
+    await eventually(async () => {
+      expect(await run('viewer', 'status')).toMatch(/^! {2}deployment gone in \S+: /m);
+    }, waitOptions);
+    await eventually(async () => {
+      await sql(`UPDATE deployments SET health_since = now() - interval '1 h' WHERE identifier = 'gone.${doomed}';
+                 UPDATE databases SET health_since = now() - interval '1 h' WHERE name = 'gone.${doomed}'`);
+      expect(await run('viewer', 'status')).not.toMatch(/ gone in \S+: /);
+    }, waitOptions);
     expect(await follow('viewer', await run('viewer', 'why gone'))).toEqual([]);
     await followWhy('gone', /db delete gone/, { user: 'admin' });
   });
