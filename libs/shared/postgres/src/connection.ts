@@ -9,7 +9,7 @@
 import { hash } from 'node:crypto';
 import { Client, type QueryConfig, type QueryResult } from 'pg';
 import { convertError, getSqlState } from './errors.ts';
-import { discardOldPlans, getBegin, isDirect } from './session.ts';
+import { countStatement, discardOldPlans, getBegin, isDirect } from './session.ts';
 
 export class Connection extends Client {
   #isInTransaction = false;
@@ -28,6 +28,7 @@ export class Connection extends Client {
 
   async #run(config: QueryConfig): Promise<QueryResult> {
     const { text, values } = config;
+    countStatement(this);
     if (!this.#isInTransaction) await discardOldPlans(this);
     if (text === 'BEGIN' || text === 'COMMIT' || text === 'ROLLBACK') {
       this.#isInTransaction = text === 'BEGIN';

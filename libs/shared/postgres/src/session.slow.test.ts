@@ -4,6 +4,7 @@ import type { Postgres } from './connect.ts';
 import type { RawQueryable } from './hot-path.ts';
 import { migrate } from './migrate/index.ts';
 import { sql } from './query.ts';
+import { statementsPerPlanMin } from './session.ts';
 import { connectForTest, quietLog } from './testing/test-database.ts';
 
 type PoolMode = Parameters<typeof startPgBouncer>[0]['poolMode'];
@@ -61,7 +62,7 @@ it('a direct connection has our settings, and keeps prepared statements', async 
   expect(rows).toContainEqual({ statement: settings.text });
 });
 
-it('a direct connection replans its prepared statements', async () => {
+it('a direct connection replans its prepared statements, but only after many uses', async () => {
   const { pool } = await connect(await createDatabase());
   const client = await pool.connect();
   onTestFinished(() => client.release());
@@ -70,7 +71,10 @@ it('a direct connection replans its prepared statements', async () => {
                       AS 'BEGIN RETURN random(); END'`);
   const read = async () => (await client.query({ text: 'SELECT planned()' })).rows;
   const first = await read();
-  await eventually(async () => expect(await read()).not.toEqual(first));
+  await client.query('SELECT pg_sleep(1.1)');
+  expect(await read()).toEqual(first);
+  for (let count = 0; count < statementsPerPlanMin; count += 1) await read();
+  expect(await read()).not.toEqual(first);
 });
 
 describe.skipIf(isMissing('pgbouncer'))('behind PgBouncer', () => {

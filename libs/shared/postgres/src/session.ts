@@ -38,17 +38,19 @@ const setUpDirect = [...settings, `default_transaction_isolation = 'read committ
  * A prepared statement keeps its plan until the next ANALYZE, which can take a minute. A sequential
  * scan is right for an empty table, but not after the first seconds of a burst.
  */
-const planAgeMsMax = 1_000;
+const planAgeMsMin = 1_000;
+/** Planning costs more than most of our statements, so a quiet connection keeps its plans longer. */
+export const statementsPerPlanMin = 100;
 
 /** Lifetime of connections that must be released soon. Well below the connect timeout. */
 const shortLifetimeMs = 2_000;
 const expired = new WeakSet<ClientBase>();
 
-/** Direct connections, and when their plans were last discarded. */
-const plannedAtMs = new WeakMap<ClientBase, number>();
+/** Direct connections: when their plans were last discarded, and the statements since then. */
+const plans = new WeakMap<ClientBase, { readonly sinceMs: number; statements: number }>();
 
 export function isDirect(client: ClientBase): boolean {
-  return plannedAtMs.has(client);
+  return plans.has(client);
 }
 
 export function getBegin(client: ClientBase): string {
@@ -64,7 +66,7 @@ export async function setUpSession(pool: Pool, client: ClientBase): Promise<void
   // `pg` has no documented way to read it. Without this field, session.slow.test.ts fails.
   if ('processID' in client && client.processID === rows[0]?.pid) {
     await client.query(setUpDirect);
-    plannedAtMs.set(client, performance.now());
+    plans.set(client, { sinceMs: performance.now(), statements: 0 });
   }
   // In session mode, all our processes share the pooler's 20 sessions, so they must take turns.
   const isExtra = !isDirect(client) && pool.totalCount > 1;
@@ -90,10 +92,18 @@ export function closeIfExpired(client: PoolClient): void {
   if (expired.has(client)) void client.end();
 }
 
+/** Call it for each statement. */
+export function countStatement(client: ClientBase): void {
+  const used = plans.get(client);
+  if (used !== undefined) used.statements += 1;
+}
+
 /** Makes the server replan each statement at its next use, for the current size of the tables. */
 export async function discardOldPlans(client: ClientBase): Promise<void> {
+  const used = plans.get(client);
+  if (used === undefined || used.statements < statementsPerPlanMin) return;
   const nowMs = performance.now();
-  if (nowMs - (plannedAtMs.get(client) ?? nowMs) < planAgeMsMax) return;
-  plannedAtMs.set(client, nowMs);
+  if (nowMs - used.sinceMs < planAgeMsMin) return;
+  plans.set(client, { sinceMs: nowMs, statements: 0 });
   await client.query('DISCARD PLANS');
 }
