@@ -10,13 +10,13 @@ import type { Holder, ObservedRevision, RevisionComparison } from './observed.ts
  * since. Null if there is none: other installations may use the same cluster.
  */
 export async function findHolder(
-  { prisma }: Postgres,
+  { hotPath }: Postgres,
   namespace: string,
   name: string,
 ): Promise<Holder | null> {
   // Includes released identifiers, because their worker may write late. Identifiers in use come
   // first.
-  const [holder] = await prisma.$queryRaw<Holder[]>`
+  const [holder] = await hotPath.$queryRaw<Holder[]>`
     SELECT namespace, identifier, adopted,
            EXISTS (SELECT FROM deployments d
                     WHERE d.identifier = x.identifier AND d.health = 'Degraded') AS "isDegraded"
@@ -40,12 +40,12 @@ export function isOurs(annotation: Sql): Sql {
  * call can confirm that the object is `older`.
  */
 export async function compareRevision(
-  { prisma }: Postgres,
+  { hotPath }: Postgres,
   { identifier, namespace, revision, installation, requestId }: ObservedRevision,
 ): Promise<RevisionComparison> {
   type Row = { readonly kind: RevisionComparison['kind']; readonly newest: bigint };
   // After an unadoption, the object is no longer ours to correct.
-  const [row] = await prisma.$queryRaw<Row[]>`
+  const [row] = await hotPath.$queryRaw<Row[]>`
     SELECT x.last_revision AS newest,
            CASE WHEN ${requestId}::text NOT IN ('', x.request_id::text)
            AND NOT ${isKnownRequest(sql`${requestId}::text`)}
