@@ -104,6 +104,8 @@ describe.concurrent('windlass', () => {
     expect(await status(pod.namespace)).toMatch(/^1 .*!! deployment crash/s);
     // Problems without a namespace count here too: objects of other test files, or a slow server.
     const other = await status('unused');
+    expect(await status(pod.namespace)).toMatch(/Changes in the last hour.*crash/s);
+    expect(other).not.toContain('crash');
     const count = other.match(/^!/gm)?.length ?? 0;
     expect(other).not.toMatch(/^!+ +(?:deployment|database) /m);
     expect(other).toMatch(new RegExp(`^${Math.min(count, 1)} ${count} problems? in `));

@@ -1,6 +1,6 @@
 /** `status`, `why` and `whoami`. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatCount, splitIdentifier } from '@windlass/base';
+import { formatCount } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { orNull, toFailure } from '../failure.ts';
 import { isInPool } from '../previews.ts';
@@ -28,12 +28,10 @@ export async function status(
   options: { readonly watch?: true },
 ): Promise<number> {
   const inPool = await findPoolNamespace(session);
-  const params = { ...preferWait, query: inPool === null ? {} : { namespace: inPool } };
   const read = async () => {
-    const all = await bodyOf(session.api.GET('/api/v1/overview', { params }));
     // A default namespace must not hide a problem.
     const needsFilter = session.hasNamespaceOption && inPool === null;
-    const data = needsFilter ? selectNamespace(all, session.namespace) : all;
+    const data = await (needsFilter ? readNamespace(session) : readOverview(session, inPool));
     if (session.hasNamespaceOption && data.problemCount === 0) await assertAccess(session);
     const names = data.problems.map(fullName);
     return { data, names, lines: overviewLines(data, session.endpoint) };
@@ -42,6 +40,20 @@ export async function status(
   const view = await read();
   session.out.print(view);
   return view.data.problemCount > 0 ? ExitCode.Failure : 0;
+}
+
+function readOverview({ api }: Session, namespace: string | null): Promise<Schemas['Overview']> {
+  const params = { ...preferWait, query: namespace === null ? {} : { namespace } };
+  return bodyOf(api.GET('/api/v1/overview', { params }));
+}
+
+/** The overview of all namespaces only has their newest changes, and a name may lack its namespace. */
+async function readNamespace(session: Session): Promise<Schemas['Overview']> {
+  const [all, { changes }] = await Promise.all([
+    readOverview(session, null),
+    readOverview(session, session.namespace),
+  ]);
+  return { ...selectProblems(all, session.namespace), changes };
 }
 
 /** The namespace of --preview or -n, if it is in a pool. The overview only shows those on request. */
@@ -110,17 +122,14 @@ async function listIdentifiers(session: Session, kind: string | null, name: stri
   }
 }
 
-function selectNamespace(all: Schemas['Overview'], namespace: string | null): Schemas['Overview'] {
+function selectProblems(all: Schemas['Overview'], namespace: string | null): Schemas['Overview'] {
   const problems = all.problems.filter((each) => isInNamespace(each, namespace));
   // The API only lists the worst problems. The others may be in this namespace.
   const unlisted = all.problemCount - all.problems.length;
   const problemCount = problems.length + unlisted;
   const count = `${unlisted > 0 ? 'Up to ' : ''}${formatCount(problemCount, 'problem')}`;
   const summary = `${count} in ${namespace}. In all namespaces: ${all.summary}`;
-  const items = all.changes.items.filter(({ name }) =>
-    isInNamespace(splitIdentifier(name), namespace),
-  );
-  return { ...all, summary, problems, problemCount, changes: { ...all.changes, items } };
+  return { ...all, summary, problems, problemCount };
 }
 
 /** Locks, streams and Windlass itself have no namespace, and concern all of them. */
