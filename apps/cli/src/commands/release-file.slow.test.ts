@@ -113,6 +113,18 @@ describe.concurrent('a file', () => {
     );
   });
 
+  it("doesn't claim to have rolled back a deployment that was still waiting", async () => {
+    const toItems = (tag: number, more: object = {}) => [
+      item('waited-api', tag, more),
+      item('waited-slow', tag, release(tag === 1 ? 'true' : 'sleep 30')),
+      item('waited-web', tag, { dependsOn: ['waited-slow'] }),
+    ];
+    await apply(toItems(1));
+    const output = await apply(toItems(2, release('exit 3')), ' --rollback-on-failure');
+    expect(output).toMatch(/^1 .*waited-web: (?:still )?on revision \d \(app:1\)/s);
+    expect(output).not.toContain('waited-web was rolled back');
+  });
+
   it('makes its repair while an unchanged deployment is broken, and checks that one too', async () => {
     const gateway = item('repair-gateway', 1, { ...unscheduled, progressDeadlineSeconds: 1 });
     await apply([gateway, item('repair-orders', 1)]);

@@ -111,10 +111,18 @@ async function tryToFinish(
   const { document } = attempt;
   if ('result' in attempt) return toSentence(document, attempt.result);
   const result = await finish(session, { request: attempt.request, changed: true }, options).then(
-    () => `was rolled back to revision ${document.versions.earlierRevision}.`,
+    () => describeRollback(document),
     (error: unknown) => describeError(session, error),
   );
   return toSentence(document, result);
+}
+
+function describeRollback({ state, versions }: FileDeployment): string {
+  const { revision, earlierRevision, appliedRevision } = versions;
+  const hasOnlyWaited = state === 'waiting' && appliedRevision === earlierRevision;
+  return hasOnlyWaited
+    ? `keeps the spec of revision ${earlierRevision}. Its waiting revision ${revision} was cancelled.`
+    : `was rolled back to revision ${earlierRevision}.`;
 }
 
 function describeError({ advice }: Session, error: unknown): string {
