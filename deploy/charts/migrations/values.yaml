@@ -48,7 +48,7 @@ extraEnv: []
 job:
   # Helm runs the Job first, and stops if it fails. False is for a parent chart that also installs PostgreSQL.
   hook: true
-  # Retries after exit code 4: the server isn't available, or another migration holds the lock.
+  # Retries after exit code 4: the server isn't available, or a lock stays taken.
   retriesMax: 6
   # For all retries together. `helm upgrade` waits for 5 minutes, unless you set --timeout.
   deadlineSeconds: 1800

@@ -2,7 +2,7 @@
  * The migration command, also used as a job: `node main.ts [--allow-destructive]`.
  *
  * Exit codes: 0 done; 1 wrong settings, or a bug; 3 rejected, or a migration failed; 4 the server
- * is unreachable or another migration holds the lock: retry later.
+ * is unreachable, or another migration or a table stays locked: retry later.
  */
 import {
   defineSettings,

@@ -135,16 +135,38 @@ INSERT INTO second VALUES (1 / 0);
     expect((await run({ directory: path })).applied).toEqual(['20260102000000_second']);
   });
 
-  it('reports a deadlock as transient, so that the Job retries it', async () => {
+  it('retries a deadlock until its deadline', async () => {
     const script = 'DO $$ BEGIN RAISE deadlock_detected; END $$;\n';
     const path = await directory({ '20260101000000_deadlock': script });
-    await expect(run({ directory: path })).rejects.toMatchObject({ code: 'unavailable' });
+    await expect(run({ directory: path, lockDeadlineMs: 300 })).rejects.toMatchObject({
+      code: 'deadline',
+    });
+  });
+
+  it('yields to a transaction that takes its tables in the other order', async () => {
+    const tables = { '20260101000000_tables': 'CREATE TABLE a (); CREATE TABLE b ();\n' };
+    await run({ directory: await directory(tables) });
+    const app = new Client({ connectionString: database.url });
+    await app.connect();
+    await app.query(`BEGIN; SET LOCAL lock_timeout = '20s'; SELECT FROM b`);
+    const script = 'ALTER TABLE a ADD one int; ALTER TABLE b ADD two int;\n';
+    const migrating = run({
+      directory: await directory({ ...tables, '20260102000000_both': script }),
+    });
+    const waiting = `SELECT FROM pg_locks WHERE relation = 'b'::regclass AND NOT granted`;
+    await eventually(async () => (await rows(waiting)).length > 0, { deadlineMs: timeout });
+
+    // Both wait for each other now. A query of `b` would also queue up behind the migration.
+    await app.query('SELECT FROM a');
+    await rows(`SET lock_timeout = '20s'; SELECT FROM b`);
+    await app.end();
+    expect((await migrating).applied).toEqual(['20260102000000_both']);
   });
 
   it('continues after its process was killed during a migration', async () => {
     const path = await directory({
       '20260101000000_slow':
-        'CREATE TABLE slow (id int); SELECT pg_advisory_xact_lock(1); SELECT pg_sleep(3);\n',
+        'CREATE TABLE slow (id int); SET LOCAL lock_timeout = 0; SELECT pg_advisory_xact_lock(1); SELECT pg_sleep(3);\n',
       '20260102000000_next': 'INSERT INTO slow VALUES (1);\n',
     });
     const env = { ...plainEnv(), DATABASE_URL: database.url, MIGRATIONS_DIR: path };

@@ -29,7 +29,7 @@ export type MigrateOptions = {
   readonly allowDestructive?: boolean;
   /** The folder with the migrations. Default: in this package, or next to the bundle. */
   readonly directory?: string;
-  /** Maximum wait for another migration of the same database. */
+  /** Maximum wait for another migration of the same database, and for the tables of each script. */
   readonly lockDeadlineMs?: number;
 };
 
@@ -51,7 +51,7 @@ const ownDirectory = fileURLToPath(new URL('../../prisma/migrations', import.met
 
 /**
  * @throws WindlassError `conflict` with all reasons if the plan is rejected or a migration fails;
- *   `unavailable` or `deadline` if the server is unreachable or the lock isn't free;
+ *   `unavailable` or `deadline` if the server is unreachable or a lock isn't free;
  *   `validation-failed` if the settings don't fit the server
  */
 export async function migrate(options: MigrateOptions): Promise<MigrateResult> {
@@ -97,8 +97,10 @@ const transientProblems: readonly Problem[] = [
 async function migrateLocked(
   pool: Pool,
   files: readonly MigrationFile[],
-  { log, directory = ownDirectory, allowDestructive = false }: MigrateOptions,
+  options: MigrateOptions,
 ): Promise<MigrateResult> {
+  const { log, directory = ownDirectory, allowDestructive = false } = options;
+  const { lockDeadlineMs = lockDeadlineMsDefault } = options;
   if ((await readHistory(pool)).some(({ finished }) => !finished)) {
     // If the server still runs the script of a killed process, this waits for its outcome.
     await pool.query(`SET LOCAL lock_timeout = ${lockDeadlineMsDefault};
@@ -111,7 +113,8 @@ async function migrateLocked(
   }
   const known = files.map(({ name }) => name);
   if (plan.value.pending.length === 0) return { applied: [], known };
-  const applied = await applyMigrations(pool, await findWritableSchema(pool), directory, files);
+  const schema = await findWritableSchema(pool);
+  const applied = await applyMigrations(pool, schema, directory, files, { log, lockDeadlineMs });
   await verify(pool, known);
   for (const name of applied) log.info('migration_applied', { name });
   return { applied, known };

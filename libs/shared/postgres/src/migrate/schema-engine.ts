@@ -17,17 +17,7 @@ import type { Pool } from 'pg';
 import { convertError } from '../errors.ts';
 import { findProblem, problems } from '../problems.ts';
 import type { MigrationFile } from './migration-files.ts';
-
-/** Maximum wait for a table's lock, because all other queries of the table queue up behind it. */
-const tableLockDeadlineMs = 30_000;
-
-/**
- * Commits together with the migration, so one that isn't finished has changed nothing. The engine
- * only records the end afterwards. Its first script creates the table.
- */
-const markFinished = `DO $$ BEGIN
-  UPDATE _prisma_migrations SET finished_at = now() WHERE finished_at IS NULL;
-  EXCEPTION WHEN undefined_table THEN END $$`;
+import { runScript, type ScriptOptions } from './run-script.ts';
 
 /** All tables in the database belong to Windlass. */
 const filters = { externalTables: [], externalEnums: [] };
@@ -43,17 +33,24 @@ export async function applyMigrations(
   schema: string,
   directory: string,
   migrations: readonly MigrationFile[],
+  options: ScriptOptions,
 ): Promise<readonly string[]> {
   let reason: unknown = null;
   const noteReason = (noted: unknown): void => {
     reason = noted;
   };
   reportPanicsTo(noteReason);
+  const executeScript = (script: string): Promise<void> =>
+    runScript(pool, script, options).catch((error: unknown) => {
+      // The engine would only report that something outside of it failed.
+      noteReason(error);
+      throw error;
+    });
   try {
     const engine = await SchemaEngine.new(
       { datamodels: undefined },
       () => undefined,
-      bindMigrationAwareSqlAdapterFactory(createAdapterFactory(pool, schema, noteReason)),
+      bindMigrationAwareSqlAdapterFactory(createAdapterFactory(pool, schema, executeScript)),
     );
     const { appliedMigrationNames } = await engine.applyMigrations({
       migrationsList: {
@@ -70,6 +67,7 @@ export async function applyMigrations(
     return appliedMigrationNames;
   } catch (error) {
     const cause = reason ?? error;
+    if (cause instanceof WindlassError) throw cause;
     const converted = convertError(cause);
     // In a script, a missing table is a mistake of the script.
     if (converted !== cause && findProblem(cause) !== problems.notMigrated) throw converted;
@@ -86,7 +84,7 @@ export async function applyMigrations(
 function createAdapterFactory(
   pool: Pool,
   schema: string,
-  noteReason: (reason: unknown) => void,
+  executeScript: (script: string) => Promise<void>,
 ): SqlMigrationAwareDriverAdapterFactory {
   const factory = new PrismaPg(pool, { schema });
   const connect = async (): Promise<SqlDriverAdapter> => {
@@ -101,17 +99,7 @@ function createAdapterFactory(
       // We hold a lock already. The engine never releases its own, so a pooler would keep it.
       executeRaw: async (query: SqlQuery): Promise<number> =>
         query.sql.startsWith('SELECT pg_advisory_lock(') ? 0 : adapter.executeRaw(query),
-      executeScript: async (script: string): Promise<void> => {
-        try {
-          await pool.query(
-            `SET LOCAL lock_timeout = ${tableLockDeadlineMs}; ${markFinished}; ${script}`,
-          );
-        } catch (error) {
-          // The engine would only report that something outside of it failed.
-          noteReason(error);
-          throw error;
-        }
-      },
+      executeScript,
     };
   };
   return {
