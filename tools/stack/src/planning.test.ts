@@ -165,8 +165,7 @@ describe('the lock managers', () => {
     const taken = await choosePorts(
       requests,
       {},
-      (port) => Promise.resolve(port !== 9200),
-      () => Promise.resolve(40_000),
+      { isFree: async (port) => port !== 9200, claim: async () => true, pickPort: () => 40_000 },
     );
     expect(taken).toMatchObject({ ok: false, error: [{ name: 'lockmgr-2', reason: 'fixed' }] });
   });

@@ -1,12 +1,14 @@
 /** Plans a start of the stack: its ports, and which of the user's servers it uses. */
 import { fail, ok, type Result } from '@windlass/base';
+import { pickPort } from '@windlass/testkit';
 import {
   type ChosenPort,
   choosePorts,
+  type Machine,
   type PortProblem,
   type PortRequest,
 } from './ports/choose.ts';
-import { anyFreePort, isPortFree } from './ports/probe.ts';
+import { isPortFree } from './ports/probe.ts';
 import { makeCommand } from './print.ts';
 import { preferredPorts, type StackSettings } from './settings.ts';
 import type { LockCluster } from './state/lock-cluster.ts';
@@ -192,17 +194,17 @@ function listCopyPortRequests(
  * @param remembered ports of the last start
  * @param clusterName names the user's cluster and context, if KUBECONFIG is set
  * @param lockCluster the lock managers that have data
- * @param avoided ports that other stacks will need again
+ * @param claim by default, nothing is reserved
  */
 export async function makePlan(
   settings: StackSettings,
   remembered: Readonly<Record<string, number>>,
   clusterName: string | null,
   lockCluster: LockCluster | null = null,
-  avoided: ReadonlySet<number> = new Set(),
+  claim: Machine['claim'] = async () => true,
 ): Promise<Result<StackPlan, PortProblem[]>> {
   const requests = listPortRequests(settings, lockCluster);
-  const chosen = await choosePorts(requests, remembered, isPortFree, anyFreePort, avoided);
+  const chosen = await choosePorts(requests, remembered, { isFree: isPortFree, claim, pickPort });
   if (!chosen.ok) return fail(chosen.error);
   return ok({
     ...toPlanPorts(chosen.value),
@@ -211,6 +213,7 @@ export async function makePlan(
     operator: settings.operator,
     natsSyncsAlways: settings.natsSync === 'always',
     streams: hasStreams(settings),
+    readyDeadlineMs: settings.readyDeadlineMs,
   });
 }
 

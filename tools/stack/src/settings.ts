@@ -100,7 +100,7 @@ export const stackSettings = defineSettings('stack', 'The local stack of `make r
     min: 1_000,
     max: 3_600_000,
     description:
-      'How long `make run` waits for the servers and apps to start, excluding compilation.',
+      'How long `make run` waits for the servers and apps to start, excluding compilation. A process that is starting gets at least this long.',
   }),
   singlePod: setting.boolean({
     env: 'SINGLE_POD',

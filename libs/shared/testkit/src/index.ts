@@ -65,7 +65,7 @@ export {
 export { startNats } from './servers/nats.ts';
 export { startPgBouncer } from './servers/pgbouncer.ts';
 export * from './servers/pins.ts';
-export { freePorts, isFree } from './servers/ports.ts';
+export { freePorts, isFree, pickPort, reserve } from './servers/ports.ts';
 export { startPostgres } from './servers/postgres.ts';
 export {
   identify,

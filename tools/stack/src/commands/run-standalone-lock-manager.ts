@@ -4,11 +4,12 @@
  * touch it.
  */
 
-import { ownIdentity } from '@windlass/testkit';
+import { ownIdentity, pickPort } from '@windlass/testkit';
 import { standaloneEnvironment, standaloneLockManager } from '../components/lock-managers.ts';
 import { describePortProblem } from '../planning.ts';
 import { choosePorts, type PortRequest } from '../ports/choose.ts';
-import { anyFreePort, isPortFree } from '../ports/probe.ts';
+import { isPortFree } from '../ports/probe.ts';
+import { createReservations } from '../ports/reservations.ts';
 import { print } from '../print.ts';
 import { preferredPorts, type StackSettings } from '../settings.ts';
 import { makeStackFolder, type StackFolder } from '../state/folder.ts';
@@ -53,7 +54,9 @@ async function ports(settings: StackSettings): Promise<{ grpc: number; http: num
     request('lockmgr', settings.lockmgrPort, 'LOCKMGR_PORT'),
     request('lockmgr-http', settings.lockmgrHttpPort, 'LOCKMGR_HTTP_PORT'),
   ];
-  const chosen = await choosePorts(requests, {}, isPortFree, anyFreePort);
+  // Never released, because this process lives as long as the lock manager.
+  const claim = createReservations().take;
+  const chosen = await choosePorts(requests, {}, { isFree: isPortFree, claim, pickPort });
   if (!chosen.ok) {
     const problems = chosen.error.map((each) => describePortProblem(each, settings.stack));
     throw new CommandFailure(problems.join('\n'));

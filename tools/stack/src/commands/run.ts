@@ -1,8 +1,8 @@
 /** `make run`: starts the stack, waits for it, and shows the tour and the addresses. */
 
-import { execFile, spawn } from 'node:child_process';
-import { closeSync, existsSync, openSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { delimiter } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { formatDuration } from '@windlass/base';
@@ -26,11 +26,11 @@ import {
   makePlan,
 } from '../planning.ts';
 import { describeOtherServers } from '../ports/other-servers.ts';
-import { acceptsConnections } from '../ports/probe.ts';
+import { acceptsConnections, findTakenPort } from '../ports/probe.ts';
+import { createReservations, type Reservations } from '../ports/reservations.ts';
 import { makeCommand, print, printSuccess, warn } from '../print.ts';
-import { stackMarker } from '../processes/marker.ts';
 import type { StackSettings } from '../settings.ts';
-import { getLogFile, makeStackFolder, repositoryDir, type StackFolder } from '../state/folder.ts';
+import { makeStackFolder, repositoryDir, type StackFolder } from '../state/folder.ts';
 import { setInfrastructureOnly } from '../state/holds.ts';
 import { readLockCluster, writeLockCluster } from '../state/lock-cluster.ts';
 import { readOtherStacksPorts } from '../state/other-stacks.ts';
@@ -38,23 +38,20 @@ import {
   appComponentNames,
   getComponentApp,
   type OperatorName,
-  planVariable,
   type StackPlan,
 } from '../state/plan.ts';
 import { runningState, wakeSupervisor } from '../state/stack.ts';
 import { readKnownState, type StackState } from '../state/state-file.ts';
-import { supervisorName } from '../supervisor/log-files.ts';
 import { errorMessage } from '../system-errors.ts';
 import { addSystems, hasAllSystems, type Only } from '../systems.ts';
 import { runTour } from '../tour/tour.ts';
 import { addressLines } from './addresses.ts';
 import { CommandFailure } from './failure.ts';
+import { startSupervisor } from './start-supervisor.ts';
 import { cleanUp, stopSupervisor } from './stop.ts';
 import { waitForStart } from './wait-for-start.ts';
 
 const startPollMs = 50;
-/** On an overloaded machine, Node takes half a minute to start. */
-const supervisorDeadlineMs = 60_000;
 /** The console builds in seconds, but takes far longer while Kubernetes is compiled. */
 const buildDeadlineMs = 300_000;
 
@@ -76,7 +73,7 @@ export async function run(folder: StackFolder, requested: StackSettings): Promis
     process.exit(exitInterrupted);
   });
   const building = requested.only === null ? buildClients() : null;
-  const [state] = await Promise.all([waitForStart(folder, settings), building]);
+  const [state] = await Promise.all([waitOrChooseAgain(folder, settings, isNew), building]);
   // stack.sh notes the time before it installs anything.
   const startedMs = Number(process.env['WINDLASS_STARTED_MS'] ?? performance.timeOrigin);
   const readyAfter = formatDuration(Date.now() - startedMs);
@@ -89,6 +86,25 @@ export async function run(folder: StackFolder, requested: StackSettings): Promis
     for (const line of addressLines(folder, state)) print(line);
   }
   return 0;
+}
+
+/** Other programs ignore our reservations, so one can take a port before its server listens. */
+async function waitOrChooseAgain(
+  folder: StackFolder,
+  settings: StackSettings,
+  isNew: boolean,
+): Promise<StackState> {
+  try {
+    return await waitForStart(folder, settings);
+  } catch (error) {
+    const state = isNew && error instanceof CommandFailure ? runningState(folder) : null;
+    const taken = state === null ? null : await findTakenPort(state.components);
+    if (state === null || taken === null) throw error;
+    warn(`Another program has taken port ${taken}. Restarting the stack.`);
+    await stopSupervisor(state.supervisor, folder);
+    await bringUp(folder, settings, 'everything');
+    return waitForStart(folder, settings);
+  }
 }
 
 /**
@@ -190,7 +206,8 @@ async function startStack(
     throw new CommandFailure('Some processes from an earlier run could not be stopped.');
   const operator = chooseOperator(settings, last);
   await ensurePrograms(settings, operator);
-  const plan = await planStart(folder, { ...settings, operator }, last);
+  await using reservations = createReservations();
+  const plan = await planStart(folder, { ...settings, operator }, last, reservations);
   announce(plan);
   const otherStacksPorts = readOtherStacksPorts(folder);
   const hasServer = async (port: number) =>
@@ -198,10 +215,7 @@ async function startStack(
   const otherServers = plan.only === null ? await describeOtherServers(settings, hasServer) : [];
   for (const line of otherServers) print(line);
   setInfrastructureOnly(folder.holds, what === 'infrastructure');
-  startSupervisor(folder, plan);
-  const until = performance.now() + supervisorDeadlineMs;
-  while (liveHolder(folder.lockFile) === null && performance.now() < until)
-    await sleep(startPollMs);
+  await startSupervisor(folder, plan);
 }
 
 /**
@@ -306,6 +320,7 @@ async function planStart(
   folder: StackFolder,
   settings: StackSettings,
   last: StackState | null,
+  reservations: Reservations,
 ): Promise<StackPlan> {
   const lockCluster = readLockCluster(folder);
   const problem = lockClusterProblem(settings, lockCluster);
@@ -313,8 +328,10 @@ async function planStart(
   const cluster =
     settings.kubeconfig === null ? null : await describeUserCluster(settings, settings.kubeconfig);
   const remembered = last?.plan.ports ?? {};
-  const avoided = readOtherStacksPorts(folder);
-  const plan = await makePlan(settings, remembered, cluster, lockCluster, avoided);
+  // In this order, because another start only releases a port once its state has it.
+  const claim = async (port: number) =>
+    (await reservations.take(port)) && !readOtherStacksPorts(folder).has(port);
+  const plan = await makePlan(settings, remembered, cluster, lockCluster, claim);
   if (!plan.ok)
     throw new CommandFailure(
       plan.error.map((each) => describePortProblem(each, folder.stack)).join('\n'),
@@ -349,31 +366,6 @@ function announce(plan: StackPlan): void {
     const choice = plan[name];
     if (choice.kind === 'external') warn(`Using external ${name}: ${choice.shown}`);
   }
-}
-
-/**
- * Starts the supervisor in its own session, and without a parent process. So it keeps running when
- * the terminal closes, and gets no Ctrl-C. It also survives programs that kill all their
- * descendants, such as Nx.
- */
-function startSupervisor(folder: StackFolder, plan: StackPlan): void {
-  const log = openSync(getLogFile(folder, supervisorName), 'a', 0o600);
-  const main = join('tools', 'stack', 'src', 'supervisor', 'main.ts');
-  const launcher = spawn('/bin/sh', ['-c', '"$0" "$@" &', process.execPath, main], {
-    cwd: repositoryDir,
-    detached: true,
-    stdio: ['ignore', log, log],
-    env: {
-      ...process.env,
-      // SIGUSR1 would open a debugger, which every user of the machine can reach.
-      NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --disable-sigusr1`,
-      STACK: folder.stack,
-      [planVariable]: JSON.stringify(plan),
-      [stackMarker]: folder.path,
-    },
-  });
-  launcher.unref();
-  closeSync(log);
 }
 
 /** The API serves both. */

@@ -29,6 +29,7 @@ function createPlan(apiPort: number): StackPlan {
     lockmgr: own,
     operator: 'kubedb',
     natsSyncsAlways: true,
+    readyDeadlineMs: 180_000,
     aws: own,
     streams: false,
   };
@@ -48,7 +49,7 @@ it("doesn't start an app if another program uses its port", async () => {
   await once(other, 'listening');
   const port = getPort(other);
   const api = listComponents(port).find(({ name }) => name === 'api');
-  await expect(api?.launch(new AbortController().signal)).rejects.toThrow(`port ${port}`);
+  await expect(api?.launch(new AbortController().signal, 60_000)).rejects.toThrow(`port ${port}`);
   other.close();
 });
 

@@ -28,8 +28,6 @@ const operatorMainFiles: Readonly<Record<OperatorName, string>> = {
 };
 const migrateMainFile = join('libs', 'shared', 'postgres', 'src', 'migrate', 'main.ts');
 
-/** Node starts an app in about a second. This limit is for an overloaded machine. */
-const appReadyDeadlineMs = 60_000;
 /** If the user has a large database, its migrations can take long. */
 const migrateDeadlineMs = 600_000;
 /** An app that doesn't stop within its own grace period is killed this much later. */
@@ -65,7 +63,6 @@ function appComponent(name: string, app: AppName, context: AppContext): Componen
     after: listDependencies(app, context),
     runs: 'always',
     probe: (signal) => probeHttp(`http://127.0.0.1:${httpPort}/ready`, signal),
-    readyDeadlineMs: appReadyDeadlineMs,
   };
 }
 
@@ -97,7 +94,6 @@ export function operatorComponent(
     after,
     runs: 'always',
     probe: (signal) => probeHttp(`http://127.0.0.1:${port}/ready`, signal),
-    readyDeadlineMs: appReadyDeadlineMs,
   };
 }
 
@@ -107,7 +103,7 @@ function migrations(context: AppContext): Component {
     after: ['postgres'],
     runs: 'once',
     probe: () => Promise.resolve(null),
-    readyDeadlineMs: migrateDeadlineMs,
+    readyDeadlineMsMin: migrateDeadlineMs,
   };
 }
 

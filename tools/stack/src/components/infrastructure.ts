@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import { required } from '@windlass/base';
 import { startNats, startPostgres } from '@windlass/testkit';
+import { isPortFree } from '../ports/probe.ts';
 import { getLogFile, type StackFolder } from '../state/folder.ts';
 import type { StackPlan } from '../state/plan.ts';
 import type { Component } from '../supervisor/component.ts';
@@ -86,9 +87,11 @@ function postgres(
   const logFile = getLogFile(folder, postgresName);
   return {
     ...server(postgresName, port, logFile),
-    launch: async (signal) => {
+    launch: async (signal, startDeadlineMs) => {
+      // The launcher would otherwise send our password to that program.
+      if (!(await isPortFree(port))) throw new Error(`port ${port} is in use`);
       const dataDir = join(folder.data, postgresName);
-      const running = await startPostgres({ dataDir, port, logFile, signal });
+      const running = await startPostgres({ dataDir, port, logFile, signal, startDeadlineMs });
       reachedAt(running.url);
       return toInstance(running.process);
     },
@@ -102,13 +105,14 @@ function nats(folder: StackFolder, plan: StackPlan, reachedAt: (url: string) => 
   let monitorUrl: string | null = null;
   return {
     ...server(natsName, port, logFile),
-    launch: async (signal) => {
+    launch: async (signal, startDeadlineMs) => {
       const dataDir = join(folder.data, natsName);
       const running = await startNats({
         dataDir,
         port,
         logFile,
         signal,
+        startDeadlineMs,
         syncsAlways: plan.natsSyncsAlways,
       });
       monitorUrl = running.monitorUrl;

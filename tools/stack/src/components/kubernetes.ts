@@ -59,10 +59,14 @@ export async function ownCluster(
   let cluster: RunningKubernetes | null = null;
 
   /** The first call starts the whole control plane. Later calls restart one component. */
-  const launch = async (name: KubernetesComponent, signal: AbortSignal): Promise<Instance> => {
+  const launch = async (
+    name: KubernetesComponent,
+    signal: AbortSignal,
+    startDeadlineMs: number,
+  ): Promise<Instance> => {
     if (cluster === null) {
       const logFile = getLogFile(folder, clusterLogName);
-      cluster = await startKubernetes({ ...listener, dataDir, logFile, signal });
+      cluster = await startKubernetes({ ...listener, dataDir, logFile, signal, startDeadlineMs });
       for (const each of kubernetesComponents) toAdopt.add(each);
     }
     if (toAdopt.delete(name)) return toInstance(cluster.component(name));
@@ -76,7 +80,7 @@ export async function ownCluster(
     return {
       ...server(name, isApiServer ? port : null, getLogFile(folder, name)),
       after: name === 'etcd' ? first : isApiServer ? ['etcd'] : [apiServer],
-      launch: (signal) => launch(name, signal),
+      launch: (signal, startDeadlineMs) => launch(name, signal, startDeadlineMs),
       probe: (signal) => (isApiServer ? probeApiServer(port, signal) : Promise.resolve(null)),
     };
   });
@@ -95,7 +99,7 @@ function build(folder: StackFolder): Component {
   return {
     ...server(buildName, null, logFile),
     runs: 'once',
-    readyDeadlineMs: buildDeadlineMs,
+    readyDeadlineMsMin: buildDeadlineMs,
     launch: () =>
       spawnInstance({
         command: process.execPath,

@@ -4,9 +4,6 @@ import { identify, type ServerProcess } from '@windlass/testkit';
 import { getLogFile, type StackFolder } from '../state/folder.ts';
 import { type Component, describeExit, type Instance } from '../supervisor/component.ts';
 
-/** The launchers have their own deadlines. This one is for a launcher that hangs. */
-const serverReadyDeadlineMs = 120_000;
-
 export function server(name: string, port: number | null, logFile: string) {
   return {
     name,
@@ -15,7 +12,6 @@ export function server(name: string, port: number | null, logFile: string) {
     logFile,
     runs: 'always' as const,
     external: false,
-    readyDeadlineMs: serverReadyDeadlineMs,
   };
 }
 

@@ -19,7 +19,6 @@ const awsName = 'aws';
 const kinesisName = 'kinesis';
 const dynamodbName = 'dynamodb';
 const mainFile = join('tools', 'streams', 'pods', 'main.ts');
-const readyDeadlineMs = 120_000;
 const killMarginMs = 2_000;
 
 /**
@@ -49,7 +48,6 @@ export function streamsComponents(context: StreamsContext): Component[] {
     ...server(streamsName, port, logFile),
     after: [...servers, ...aws.map(({ name }) => name)],
     probe: (signal) => probeHttp(`http://${loopbackHost}:${port}/ready`, signal),
-    readyDeadlineMs,
     launch: () =>
       spawnInstance({
         command: process.execPath,
@@ -68,10 +66,10 @@ function kinesis(folder: StackFolder, plan: StackPlan): Component {
   const logFile = getLogFile(folder, kinesisName);
   return {
     ...server(kinesisName, port, logFile),
-    launch: async (signal) => {
+    launch: async (signal, startDeadlineMs) => {
       const dataDir = join(folder.data, kinesisName);
-      const { process } = await startKinesis({ dataDir, port, logFile, signal, keepsData: true });
-      return toInstance(process);
+      const options = { dataDir, port, logFile, signal, startDeadlineMs };
+      return toInstance((await startKinesis({ ...options, keepsData: true })).process);
     },
     probe: (signal) => probeHttp(`http://${loopbackHost}:${port}/healthcheck`, signal),
   };
@@ -82,9 +80,10 @@ function dynamodb(folder: StackFolder, plan: StackPlan): Component {
   const logFile = getLogFile(folder, dynamodbName);
   return {
     ...server(dynamodbName, port, logFile),
-    launch: async (signal) => {
+    launch: async (signal, startDeadlineMs) => {
       const dataDir = join(folder.data, dynamodbName);
-      return toInstance((await startDynamodb({ dataDir, port, logFile, signal })).process);
+      const options = { dataDir, port, logFile, signal, startDeadlineMs };
+      return toInstance((await startDynamodb(options)).process);
     },
     probe: (signal) => probeHttp(`http://${loopbackHost}:${port}/`, signal),
   };

@@ -10,12 +10,11 @@ const request = (name: string, preferred: number, explicit = false): PortRequest
 
 const choose = (requests: PortRequest[], busy: number[] = [], remembered = {}, any = [40_000]) => {
   const given = [...any];
-  return choosePorts(
-    requests,
-    remembered,
-    (port) => Promise.resolve(!busy.includes(port)),
-    () => Promise.resolve(given.shift() ?? 0),
-  );
+  return choosePorts(requests, remembered, {
+    isFree: async (port) => !busy.includes(port),
+    claim: async () => true,
+    pickPort: () => given.shift() ?? 0,
+  });
 };
 
 describe('choosePorts', () => {
@@ -78,7 +77,11 @@ describe('choosePorts', () => {
     const avoided = new Set([8000, 8010]);
     const free = () => Promise.resolve(true);
     const choice = (explicit: boolean) =>
-      choosePorts([request('api', 8000, explicit)], { api: 8010 }, free, async () => 0, avoided);
+      choosePorts(
+        [request('api', 8000, explicit)],
+        { api: 8010 },
+        { isFree: free, claim: async (port) => !avoided.has(port), pickPort: () => 0 },
+      );
     expect(await choice(false)).toMatchObject({ value: { api: { port: 8020 } } });
     expect(await choice(true)).toMatchObject({ value: { api: { port: 8000 } } });
   });

@@ -33,32 +33,35 @@ export type PortProblem = {
   readonly reason: 'taken' | 'fixed' | 'repeated';
 };
 
-/** If 8000 is in use, 8010, 8020, … 8100 are tried. After that, the system chooses. */
+/** If 8000 is in use, 8010, 8020, … 8100 are tried. After that, random ones are. */
 const portStep = 10;
 const stepsMax = 10;
 
+export type Machine = {
+  /** Whether something could listen on the port now. */
+  readonly isFree: (port: number) => Promise<boolean>;
+  /** Reserves the port. False if it belongs to others, even if nothing listens there now. */
+  readonly claim: (port: number) => Promise<boolean>;
+  readonly pickPort: () => number;
+};
+
 /**
  * Chooses a port for each request, in this order: the port that the user set, the port of the last
- * start, the preferred port, a nearby port, any free port. Returns all problems together.
+ * start, the preferred port, a nearby port, a random port. Returns all problems together. Only the
+ * user can choose a port that belongs to others.
  *
  * @param remembered ports of the stack's last start, by name; 0 for none
- * @param isFree whether something could listen on the port now
- * @param anyFree returns a port that the system considers free
- * @param avoided ports that belong to others, even if nothing listens there now; only the user can
- *   choose them
  */
 export async function choosePorts(
   requests: readonly PortRequest[],
   remembered: Readonly<Record<string, number>>,
-  isFree: (port: number) => Promise<boolean>,
-  anyFree: () => Promise<number>,
-  avoided: ReadonlySet<number> = new Set(),
+  { isFree, claim, pickPort }: Machine,
 ): Promise<Result<Record<string, ChosenPort>, PortProblem[]>> {
   const chosen: Record<string, ChosenPort> = {};
   const taken = new Set<number>();
   const problems: PortProblem[] = [];
   const usable = async (port: number) =>
-    !taken.has(port) && !avoided.has(port) && (await isFree(port));
+    !taken.has(port) && (await claim(port)) && (await isFree(port));
 
   // Ports that the user set come first, so that no other listener gets them.
   for (const request of requests.filter((each) => each.explicit)) {
@@ -67,6 +70,7 @@ export async function choosePorts(
     else if (!(await isFree(port))) {
       problems.push({ name, port, variable, reason: request.isFixed === true ? 'fixed' : 'taken' });
     }
+    await claim(port);
     taken.add(port);
     chosen[name] = { port, insteadOf: null };
   }
@@ -77,7 +81,7 @@ export async function choosePorts(
     const choice =
       last !== undefined && last > 0 && (await usable(last))
         ? { port: last, insteadOf: null }
-        : await nearest(request.preferred, usable, anyFree);
+        : await nearest(request.preferred, usable, pickPort);
     taken.add(choice.port);
     chosen[request.name] = choice;
   }
@@ -87,7 +91,7 @@ export async function choosePorts(
 async function nearest(
   preferred: number,
   usable: (port: number) => Promise<boolean>,
-  anyFree: () => Promise<number>,
+  pickPort: () => number,
 ): Promise<ChosenPort> {
   if (await usable(preferred)) return { port: preferred, insteadOf: null };
   for (let step = 1; step <= stepsMax; step += 1) {
@@ -95,7 +99,7 @@ async function nearest(
     if (port <= 65_535 && (await usable(port))) return { port, insteadOf: preferred };
   }
   for (let attempt = 0; attempt < stepsMax; attempt += 1) {
-    const port = await anyFree();
+    const port = pickPort();
     if (await usable(port)) return { port, insteadOf: preferred };
   }
   throw new Error(`no free port was found instead of ${preferred}`);

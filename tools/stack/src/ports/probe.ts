@@ -1,7 +1,7 @@
 /** Checks loopback ports. The stack never listens anywhere else. */
 import { connect } from 'node:net';
-import { required } from '@windlass/base';
-import { freePorts, isFree } from '@windlass/testkit';
+import { isFree } from '@windlass/testkit';
+import type { ComponentStatus } from '../state/state-file.ts';
 
 export const loopbackHost = '127.0.0.1';
 
@@ -15,10 +15,15 @@ export async function isPortFree(port: number): Promise<boolean> {
   return (await isFree(port)) && !(await acceptsConnections(port));
 }
 
-/** A port on which nothing listens. */
-export async function anyFreePort(): Promise<number> {
-  const [port] = await freePorts(1);
-  return required(port, 'a free port');
+/** A port that is in use, although its component has no process. Null if there is none. */
+export async function findTakenPort(
+  components: readonly Pick<ComponentStatus, 'port' | 'process' | 'state'>[],
+): Promise<number | null> {
+  for (const { port, process, state } of components) {
+    const isDown = process === null && (state === 'backing-off' || state === 'waiting');
+    if (isDown && port !== null && !(await isPortFree(port))) return port;
+  }
+  return null;
 }
 
 /** True if something accepts connections on the port. */

@@ -72,6 +72,8 @@ export type StackPlan = {
   readonly aws: ServerChoice;
   /** False: no stream and no consumers. */
   readonly streams: boolean;
+  /** The setting READY_DEADLINE_MS. */
+  readonly readyDeadlineMs: number;
 };
 
 /** Name of the port for probes and metrics. Lock managers have another one for gRPC. */

@@ -60,6 +60,7 @@ const state: StackState = {
     lockmgr: { kind: 'own' },
     operator: 'kubedb',
     natsSyncsAlways: true,
+    readyDeadlineMs: 180_000,
     aws: { kind: 'own' },
     streams: true,
   },

@@ -30,16 +30,16 @@ export type Component = {
   /**
    * Starts the component. Rejects with a message for the user if it can't be started. When the
    * signal aborts, this must settle soon. It must then stop or return whatever it has already
-   * started.
+   * started. If it waits until the component is ready, it must wait for `startDeadlineMs`.
    */
-  readonly launch: (signal: AbortSignal) => Promise<Instance>;
+  readonly launch: (signal: AbortSignal, startDeadlineMs: number) => Promise<Instance>;
   /**
    * Null if it is ready, otherwise the reason why it isn't. Has a time limit and never rejects. For
    * a component that runs once: its progress, or null if it doesn't report any.
    */
   readonly probe: (signal: AbortSignal) => Promise<string | null>;
-  /** Maximum time from the start to the first successful probe. After that, it is restarted. */
-  readonly readyDeadlineMs: number;
+  /** For a component that may need longer than the supervisor's `readyDeadlineMs`. */
+  readonly readyDeadlineMsMin?: number;
 };
 
 /** The suffix of a probe's result if nothing listens on the component's port. */

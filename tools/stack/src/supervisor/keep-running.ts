@@ -102,6 +102,7 @@ async function runOnce(
   const { clock, update, note } = context;
   const startedMs = clock.monotonicMs();
   const halted = () => context.isStopping() || context.findHold(component.name) !== null;
+  const readyDeadlineMs = getReadyDeadlineMs(component, context);
   update({
     state: ComponentState.Starting,
     startedAtMs: clock.nowMs(),
@@ -111,7 +112,9 @@ async function runOnce(
   });
   let instance: Instance;
   try {
-    instance = await abortable(context, halted, (signal) => component.launch(signal));
+    instance = await abortable(context, halted, (signal) =>
+      component.launch(signal, readyDeadlineMs),
+    );
   } catch (error) {
     if (halted()) return { kind: 'halted' };
     return { kind: 'failed', reason: firstLine(errorMessage(error)), readyForMs: null };
@@ -124,7 +127,6 @@ async function runOnce(
   if (becameReady.kind === 'halted') return halt(instance, context);
   if (becameReady.kind === 'late') {
     await instance.stop();
-    const { readyDeadlineMs } = component;
     const reason = `not ready after ${readyDeadlineMs / 1_000} s: ${becameReady.reason}`;
     return { kind: 'failed', reason, readyForMs: null };
   }
@@ -153,6 +155,10 @@ async function runOnce(
   return { kind: 'failed', reason: failure.reason, readyForMs: clock.monotonicMs() - readyMs };
 }
 
+function getReadyDeadlineMs({ readyDeadlineMsMin = 0 }: Component, context: KeepContext): number {
+  return Math.max(readyDeadlineMsMin, context.readyDeadlineMs);
+}
+
 /** Launchers append the end of the log to their errors. The log already has it. */
 function firstLine(text: string): string {
   return text.split('\n', 1)[0] ?? '';
@@ -179,7 +185,7 @@ async function untilReady(
   context: KeepContext,
   halted: () => boolean,
 ): Promise<Readiness> {
-  const deadlineMs = context.clock.monotonicMs() + component.readyDeadlineMs;
+  const deadlineMs = context.clock.monotonicMs() + getReadyDeadlineMs(component, context);
   const probing = async (signal: AbortSignal): Promise<Readiness> => {
     // A component that runs once is ready when it exits. Until then, its probe reports the
     // progress.

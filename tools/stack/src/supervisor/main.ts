@@ -11,6 +11,7 @@ import { ownIdentity, releaseLock, takeLock } from '@windlass/testkit';
 import { appComponents } from '../components/apps.ts';
 import { infrastructure } from '../components/infrastructure.ts';
 import { streamsComponents } from '../components/streams.ts';
+import { keepReserved } from '../ports/reservations.ts';
 import { makeStackFolder, stackFolder } from '../state/folder.ts';
 import type { StackPlan } from '../state/plan.ts';
 import { planVariable } from '../state/plan.ts';
@@ -46,6 +47,7 @@ if (other !== null) {
   process.exit(exitAnother);
 }
 
+keepReserved(Object.values(plan.ports));
 const startedAtMs = systemClock.nowMs();
 const servers = await infrastructure(folder, plan);
 const context = { folder, plan, connections: servers.connections };
@@ -60,6 +62,8 @@ let statuses: readonly ComponentStatus[] = [];
 let areWritten = true;
 const supervision = supervise({
   ...stackTiming,
+  // A user who doesn't want to wait long still wants the stack to start in the background.
+  readyDeadlineMs: Math.max(plan.readyDeadlineMs, stackTiming.readyDeadlineMs),
   components,
   findHold: (name) => findHold(name, folder),
   onChange: (next) => {

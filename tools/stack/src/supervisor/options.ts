@@ -15,6 +15,8 @@ export type SuperviseOptions = {
   readonly policy: RestartPolicy;
   /** How often a running component is probed, in milliseconds. */
   readonly probeIntervalMs: number;
+  /** Maximum time from a start to the first successful probe. After that, it is restarted. */
+  readonly readyDeadlineMs: number;
   /** A ready component is restarted if its port refuses connections for this long. */
   readonly notListeningMsMax: number;
   readonly clock: Clock;
@@ -32,6 +34,8 @@ export const stackTiming = {
   policy: restartPolicy,
   // Short enough to keep `make status` up to date, long enough to cost nothing.
   probeIntervalMs: 2_000,
+  // A start takes seconds. This limit is for an overloaded machine.
+  readyDeadlineMs: 180_000,
   // Under too much load, the stand-in for Kinesis stops listening on its port. It saves its data
   // every 10 s, and consumers may have read this data already. So it gets time to save it before a
   // restart.

@@ -36,7 +36,6 @@ function program(name: string, script: string, graceMs = 2_000): Component {
     runs: 'always',
     external: false,
     // On an overloaded machine, Node takes half a minute to start.
-    readyDeadlineMs: 60_000,
     launch: () =>
       spawnInstance({
         command: process.execPath,
@@ -59,6 +58,7 @@ function start(components: Component[]) {
     components,
     policy: { initialMs: 20, maxMs: 40, stableMs: 60_000 },
     probeIntervalMs: 50,
+    readyDeadlineMs: 60_000,
     notListeningMsMax: 60_000,
     clock: systemClock,
     random: seededRandom(1),
@@ -144,7 +144,7 @@ describe('supervised processes', { timeout: 150_000 }, () => {
 /** The marker is read from /proc. */
 describe.skipIf(lacksProc())('an orphaned process', () => {
   it('is found by its marker, and stopped', async () => {
-    const lost = await program('lost', stayingScript).launch(new AbortController().signal);
+    const lost = await program('lost', stayingScript).launch(new AbortController().signal, 60_000);
     // Until the kernel has finished loading the program, its environment reads as empty.
     await eventually(() => findLeftovers(folder, null).length > 0);
     const found = findLeftovers(folder, null);
@@ -156,7 +156,7 @@ describe.skipIf(lacksProc())('an orphaned process', () => {
 
   it('never includes processes of other stacks, or with a reused pid', async () => {
     const other = stackFolder('test-b', repository);
-    const lost = await program('lost', stayingScript).launch(new AbortController().signal);
+    const lost = await program('lost', stayingScript).launch(new AbortController().signal, 60_000);
     expect(findLeftovers(other, null)).toEqual([]);
     const recycled: ProcessIdentity = { pid: lost.process?.pid ?? 0, startTime: 'another' };
     expect(await stopLeftovers(other, [{ ...recycled, name: 'app', inTerminal: false }])).toEqual(

@@ -21,7 +21,6 @@ function fake(
     logFile: `${name}.log`,
     runs: 'always',
     external: false,
-    readyDeadlineMs: 5_000,
     launch: () => {
       events.push('launch');
       moves.push(`launch ${name}`);
@@ -49,7 +48,11 @@ function fake(
   };
 }
 
-function start(components: Component[], findHold: (name: string) => Hold | null = () => null) {
+function start(
+  components: Component[],
+  findHold: (name: string) => Hold | null = () => null,
+  readyDeadlineMs = 5_000,
+) {
   let statuses: readonly ComponentStatus[] = [];
   const notes: string[] = [];
   const trail: string[] = [];
@@ -58,6 +61,7 @@ function start(components: Component[], findHold: (name: string) => Hold | null 
     components,
     policy: { initialMs: 1, maxMs: 4, stableMs: 60_000 },
     probeIntervalMs: 5,
+    readyDeadlineMs,
     notListeningMsMax: 20,
     clock: systemClock,
     random: seededRandom(1),
@@ -134,7 +138,7 @@ describe('supervise', () => {
       launch: (signal) => {
         launches += 1;
         if (launches <= 3) return Promise.reject(new Error(`no luck\nand more`));
-        return failing.launch(signal);
+        return failing.launch(signal, 60_000);
       },
     };
     const stack = start([component]);
@@ -146,12 +150,28 @@ describe('supervise', () => {
   });
 
   it("restarts a component that isn't ready in time", async () => {
-    const app = fake('app', [], { readyDeadlineMs: 0 });
+    const app = fake('app');
     app.setProblem('still loading');
-    const stack = start([app.component]);
+    const stack = start([app.component], undefined, 0);
     await stack.until(() => (stack.of('app')?.startFailures ?? 0) >= 2);
     expect(stack.of('app')?.reason).toBe('not ready after 0 s: still loading');
     expect(app.events.slice(0, 3)).toEqual(['launch', 'stop', 'launch']);
+    await stack.supervision.stop();
+  });
+
+  it('gives each launcher the whole deadline, or the longer one of its component', async () => {
+    const deadlines: Record<string, number> = {};
+    const record = (name: string, readyDeadlineMsMin: number): Component => {
+      const { component } = fake(name, [], { readyDeadlineMsMin });
+      const launch: Component['launch'] = (signal, deadlineMs) => {
+        deadlines[name] = deadlineMs;
+        return component.launch(signal, deadlineMs);
+      };
+      return { ...component, launch };
+    };
+    const stack = start([record('kinesis', 0), record('build', 3_600_000)], undefined, 900_000);
+    await Promise.all([stack.state('kinesis', Running), stack.state('build', Running)]);
+    expect(deadlines).toEqual({ kinesis: 900_000, build: 3_600_000 });
     await stack.supervision.stop();
   });
 
@@ -258,7 +278,7 @@ describe('supervise', () => {
       ...app.component,
       launch: (signal) =>
         new Promise((resolve) => {
-          signal.addEventListener('abort', () => resolve(app.component.launch(signal)));
+          signal.addEventListener('abort', () => resolve(app.component.launch(signal, 60_000)));
         }),
     };
     const stack = start([component]);

@@ -13,8 +13,6 @@ import { portOrFree } from './ports.ts';
 import { logSize, retryTakenPort, whenReady } from './starting.ts';
 import type { ServerOptions, ServerProcess } from './types.ts';
 
-/** A start takes 0.3 s on an idle machine. */
-const startDeadlineMs = 60_000;
 const stopDeadlineMs = 5_000;
 
 /** `durable` has no effect: dynalite never calls fsync. Rows still survive its crash. */
@@ -61,7 +59,7 @@ async function startOnce(options: DynamodbOptions): Promise<RunningDynamodb> {
   await whenReady({
     process: server,
     logOffset,
-    deadlineMs: startDeadlineMs,
+    deadlineMs: options.startDeadlineMs,
     signal: options.signal,
     check: async () => hasLoggedListening(options.logFile, logOffset),
   });

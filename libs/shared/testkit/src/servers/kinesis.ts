@@ -17,8 +17,6 @@ import { freePorts, portOrFree } from './ports.ts';
 import { isHealthy, logSize, retryTakenPort, whenReady } from './starting.ts';
 import type { ServerOptions, ServerProcess } from './types.ts';
 
-/** A start takes 0.4 s on an idle machine. */
-const startDeadlineMs = 60_000;
 const stopDeadlineMs = 5_000;
 /** The account's shard limit. AWS's default of 50 is too low for the tests. */
 const shardsMax = 10_000;
@@ -76,7 +74,7 @@ async function startOnce(options: KinesisOptions): Promise<RunningKinesis> {
   await whenReady({
     process: server,
     logOffset,
-    deadlineMs: startDeadlineMs,
+    deadlineMs: options.startDeadlineMs,
     signal: options.signal,
     check: () => isHealthy(`${url}/healthcheck`),
   });

@@ -11,8 +11,6 @@ import { freePorts, portOrFree } from './ports.ts';
 import { isHealthy, logSize, retryTakenPort, whenReady } from './starting.ts';
 import type { NatsOptions, RunningNats } from './types.ts';
 
-/** A start takes 0.2 s, or longer if the streams hold a lot of data. */
-const startDeadlineMs = 60_000;
 const stopDeadlineMs = 10_000;
 /** A Kinesis record has up to 10 MiB, plus its envelope. */
 const payloadBytesMaxByDefault = 12 * 1024 * 1024;
@@ -45,7 +43,7 @@ async function startOnce(options: NatsOptions): Promise<RunningNats> {
   await whenReady({
     process: server,
     logOffset,
-    deadlineMs: startDeadlineMs,
+    deadlineMs: options.startDeadlineMs,
     signal: options.signal,
     check: () => isHealthy(`${monitorUrl}/healthz`),
   });

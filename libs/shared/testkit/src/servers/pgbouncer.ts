@@ -13,9 +13,6 @@ import { changeOwner, postgresUser } from './postgres-user.ts';
 import { logSize, retryTakenPort, whenReady } from './starting.ts';
 import type { PgBouncerOptions, RunningPostgres } from './types.ts';
 
-/** A start takes milliseconds, except on an overloaded machine. */
-const startDeadlineMs = 60_000;
-
 /** @throws ServerStartError with the end of the server's log */
 export function startPgBouncer(options: PgBouncerOptions): Promise<RunningPostgres> {
   return retryTakenPort(options.port, () => startOnce(options));
@@ -52,7 +49,7 @@ async function startOnce(options: PgBouncerOptions): Promise<RunningPostgres> {
   await whenReady({
     process: server,
     logOffset,
-    deadlineMs: startDeadlineMs,
+    deadlineMs: options.startDeadlineMs,
     signal: options.signal,
     check: async () => {
       const client = await tryConnect(url.href);

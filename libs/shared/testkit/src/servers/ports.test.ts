@@ -27,9 +27,9 @@ describe('freePorts', () => {
     timeout: 120_000,
   }, async () => {
     const [given = 0] = await freePorts(1);
-    expect(await reserve(given)).toBe(false);
-    expect(await elsewhere(`ports.reserve(${given})`)).toBe('false');
-    expect(await reserve(Number(await elsewhere('ports.freePorts(1)')))).toBe(true);
+    expect(await reserve(given)).toBeNull();
+    expect(await elsewhere(`ports.reserve(${given})`)).toBe('null');
+    expect(await reserve(Number(await elsewhere('ports.freePorts(1)')))).not.toBeNull();
   });
 
   it('recognises a port that is in use', async () => {

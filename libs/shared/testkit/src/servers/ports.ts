@@ -22,8 +22,8 @@ const attemptsMax = 200;
 export async function freePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();
   for (let attempts = 0; attempts < attemptsMax && ports.size < count; attempts += 1) {
-    const port = portMin + Math.floor(Math.random() * (portMax - portMin + 1));
-    if ((await isFree(port)) && (await reserve(port))) ports.add(port);
+    const port = pickPort();
+    if ((await isFree(port)) && (await reserve(port)) !== null) ports.add(port);
   }
   if (ports.size < count) {
     throw new Error(`unable to find ${count} free ports between ${portMin} and ${portMax}`);
@@ -31,19 +31,23 @@ export async function freePorts(count: number): Promise<number[]> {
   return [...ports];
 }
 
+/** A random port of the range. It may be in use. */
+export function pickPort(): number {
+  return portMin + Math.floor(Math.random() * (portMax - portMin + 1));
+}
+
 /**
- * Reserves a port by binding the UDP port with the same number, which nothing else needs. The
- * system releases it when the process exits for any reason. False if a process has already reserved
- * it.
+ * Reserves a port by binding the UDP port with the same number, which nothing else needs. It lasts
+ * until it is disposed, or the process exits for any reason. Null if the port is already reserved.
  */
-export function reserve(port: number): Promise<boolean> {
+export function reserve(port: number): Promise<AsyncDisposable | null> {
   return new Promise((resolve) => {
     const socket = createSocket('udp4').unref();
     socket.once('error', () => {
       socket.close();
-      resolve(false);
+      resolve(null);
     });
-    socket.bind({ address: '127.0.0.1', port, exclusive: true }, () => resolve(true));
+    socket.bind({ address: '127.0.0.1', port, exclusive: true }, () => resolve(socket));
   });
 }
 

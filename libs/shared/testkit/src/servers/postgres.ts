@@ -30,8 +30,6 @@ import type { PostgresOptions, RunningPostgres, ServerProcess, ServerTls } from 
 const postgresUserName = 'windlass';
 const postgresDatabaseName = 'windlass';
 
-/** A start takes 0.1 s. Recovery after a crash takes some seconds, or more on a loaded machine. */
-const startDeadlineMs = 60_000;
 /** A fast shutdown ends the sessions and writes one checkpoint. */
 const stopDeadlineMs = 15_000;
 
@@ -77,7 +75,7 @@ async function startOnce(options: PostgresOptions): Promise<RunningPostgres> {
   await whenReady({
     process: server,
     logOffset,
-    deadlineMs: startDeadlineMs,
+    deadlineMs: options.startDeadlineMs,
     signal: options.signal,
     check: () => ensureDatabase(buildUrl('postgres')),
   });

@@ -5,6 +5,8 @@ import type { ServerProcess } from './types.ts';
 
 /** Short compared to a start, and long enough to cost nothing. */
 const pollMs = 50;
+/** A start takes a second on an idle machine. */
+const deadlineMsDefault = 60_000;
 /** If a health check on loopback takes longer, it is retried. */
 const healthDeadlineMs = 2_000;
 
@@ -31,7 +33,7 @@ export type Readiness = {
   readonly process: ServerProcess;
   /** Size of the log file before the start; see logSize. */
   readonly logOffset: number;
-  readonly deadlineMs: number;
+  readonly deadlineMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   /** True if the server is ready. Throws only if more waiting can't help. */
   readonly check: () => Promise<boolean>;
@@ -44,7 +46,7 @@ export type Readiness = {
  *   signal's reason if it was aborted. In both cases, the process has exited.
  */
 export async function whenReady(readiness: Readiness): Promise<void> {
-  const { process: server, signal } = readiness;
+  const { process: server, signal, deadlineMs = deadlineMsDefault } = readiness;
   const failure = (message: string) => startError(server, readiness.logOffset, message);
   let hasExited = false;
   const watchExit = async () => {
@@ -53,12 +55,12 @@ export async function whenReady(readiness: Readiness): Promise<void> {
   };
   void watchExit();
   try {
-    const deadline = performance.now() + readiness.deadlineMs;
+    const deadline = performance.now() + deadlineMs;
     while (!(await readiness.check())) {
       signal?.throwIfAborted();
       if (hasExited) throw failure('exited during startup');
       if (performance.now() > deadline) {
-        throw failure(`wasn't ready within ${readiness.deadlineMs / 1_000} s`);
+        throw failure(`wasn't ready within ${deadlineMs / 1_000} s`);
       }
       await sleep(pollMs);
     }

@@ -44,6 +44,8 @@ export type ServerOptions = {
   readonly logFile: string;
   /** Aborts the start and stops the server. It has no effect once the server is ready. */
   readonly signal?: AbortSignal;
+  /** A server that isn't ready after this time is killed. Default: a minute. */
+  readonly startDeadlineMs?: number;
   /**
    * True (the default): a crash of the machine loses nothing that was acknowledged. False: no
    * fsync. Tests don't need it, and are several times faster without it.

@@ -24,8 +24,6 @@ import { type KubeRequester, kubeRequester } from './kube-request.ts';
 import { makeNodes, nodesAreReady, serviceAccountExists } from './objects.ts';
 import { writeKwokConfig } from './stages.ts';
 
-/** A start takes 4 s on two idle cores, and several times as long on a loaded machine. */
-const startDeadlineMs = 60_000;
 /** The API server ends its watches within a second or two, and doesn't need more time. */
 const stopDeadlineMs = 5_000;
 const nodesCountDefault = 3;
@@ -150,7 +148,13 @@ async function startComponent(
   });
   cluster.processes.set(name, server);
   const check = () => isReady(cluster, name);
-  await whenReady({ process: server, logOffset, deadlineMs: startDeadlineMs, signal, check });
+  await whenReady({
+    process: server,
+    logOffset,
+    deadlineMs: options.startDeadlineMs,
+    signal,
+    check,
+  });
   return server;
 }
 
