@@ -82,18 +82,18 @@ describe('make run names a missing requirement, and exits with 1', { timeout }, 
   });
 
   it('with a Node.js that is too old', async () => {
-    const old = "Object.defineProperty(process, 'versions', { value: { node: '12.22.9' } });";
+    const old = "Object.defineProperty(process, 'versions', { value: { node: '24.23.0' } });";
     program(
       'node',
       `case "$1" in
-        --version) echo v12.22.9 ;;
+        --version) echo v24.23.0 ;;
         -e) exec ${process.execPath} -e "${old} $2" ;;
         *) echo SyntaxError >&2; exit 1 ;;
       esac`,
     );
     const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(output).toMatch(/^Node\.js v12\.22\.9 is too old\. Install version 26 or later/);
+    expect(output).toMatch(/^Node\.js v24\.23\.0 is too old\. Install version 26 or later/);
   });
 
   it('with node_modules from another system', async () => {
@@ -117,10 +117,10 @@ describe('make run names a missing requirement, and exits with 1', { timeout }, 
 
   it('with a Go that is too old', async () => {
     symlinkSync(process.execPath, join(bin, 'node'));
-    program('go', 'echo go version go1.19.8 linux/amd64');
+    program('go', 'echo go version go1.26.8 linux/amd64');
     const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(output).toMatch(/Go 1\.19 is too old\. Install Go 1\.\d+.* or later/);
+    expect(output).toMatch(/Go 1\.26 is too old\. Install Go 1\.\d+.* or later/);
   });
 
   it('without npm', async () => {

@@ -64,12 +64,10 @@ go_version=$(sed -n 's/^go \([0-9.]*\)$/\1/p' tools/infra/go.mod)
 
 echo "For the local stack (make run):"
 check make needed 3.81 "install GNU make, with your system's package manager" make --version
-# Node.js 20 and later can install the version that package.json pins.
-check node "$stack" 20 "install Node.js 26 or later" node --version
-check npm "$stack" 9 "it comes with Node.js" npm --version
-# Go 1.21 and later download the version that go.mod requires.
+check node "$stack" 26 "install Node.js 26 or later" node --version
+check npm "$stack" any "it comes with Node.js" npm --version
 if [ "${ONLY-}" = locks ]; then go=optional; else go=$stack; fi
-check go "$go" 1.21 "install Go $go_version or later; the first start compiles some of the local servers" go version
+check go "$go" "$go_version" "install Go $go_version or later; the first start compiles some of the local servers" go version
 check micromamba optional any "with it, the first start downloads Kubernetes, and is minutes faster" micromamba --version
 echo
 echo "To install Windlass in a cluster (see docs/getting-started/install.md). The local stack doesn't need these:"

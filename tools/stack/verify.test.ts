@@ -37,9 +37,9 @@ async function verify(
 
 function installNeeded(): void {
   program('make', 'GNU Make 4.3');
-  program('node', 'v20.20.2');
+  program('node', 'v26.1.0');
   program('npm', '11.19.1');
-  program('go', 'go version go1.26.8 linux/amd64');
+  program('go', 'go version go1.27.5 linux/amd64');
 }
 
 describe('make verify', () => {
@@ -47,8 +47,8 @@ describe('make verify', () => {
     installNeeded();
     const { exitCode, lines } = await verify();
     expect(exitCode).toBe(0);
-    expect(lines).toContain('  ok       node       20.20.2');
-    expect(lines).toContain('  ok       go         1.26.8');
+    expect(lines).toContain('  ok       node       26.1.0');
+    expect(lines).toContain('  ok       go         1.27.5');
     expect(lines.some((line) => /^ {2}- {8}docker +missing: install/.test(line))).toBe(true);
     expect(lines.join()).toContain('-        micromamba missing: with it, the first start');
   });
@@ -84,10 +84,10 @@ describe('make verify', () => {
 
   it('reports versions that are too old', async () => {
     installNeeded();
-    program('node', 'v18.9.0');
+    program('node', 'v24.23.0');
     const { exitCode, lines } = await verify();
     expect(exitCode).toBe(1);
-    expect(lines.some((line) => line.startsWith('  MISSING  node       18.9.0 is too old'))).toBe(
+    expect(lines.some((line) => line.startsWith('  MISSING  node       24.23.0 is too old'))).toBe(
       true,
     );
   });

@@ -1,4 +1,4 @@
-/** Compares the installed packages with the lock file. Pure; runs on Node 20 or later. */
+/** Compares the installed packages with the lock file. Pure. */
 
 /**
  * As its last step, npm writes a lock file of the installed packages into node_modules. It doesn't

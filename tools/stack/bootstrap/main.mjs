@@ -1,6 +1,6 @@
 /**
  * Prepares the checkout for a command of the stack: installs npm packages and generates code, if
- * needed. Runs on Node 20 or later. During the first install, Go already compiles packages of the
+ * needed. During the first install, Go already compiles packages of the
  * pinned servers, and micromamba downloads the others.
  */
 import { spawn, spawnSync } from 'node:child_process';
@@ -27,8 +27,6 @@ const NATS = 'github.com/nats-io/nats-server/v2';
 const ETCD_AND_KWOK = ['go.etcd.io/etcd/server/v3', 'sigs.k8s.io/kwok/cmd/kwok'];
 /** After this time, tools/infra takes over from Go and micromamba, and shows its progress. */
 const WARM_UP_DEADLINE_MS = 180_000;
-/** Go 1.21 and later download the version that go.mod requires. */
-const GO_MINOR_MIN = 21;
 const PINNED_NODE = 'node_modules/.bin/node';
 /** Generates the database client if it is out of date, and writes the stamp last. */
 const GENERATE = 'libs/shared/postgres/scripts/generate.ts';
@@ -128,21 +126,21 @@ function checkGo() {
   const named = `${process.env.MAKEFLAGS}\n${readOrNull('.env')}`.replaceAll(/#.*/g, '');
   if (/WINDLASS_INFRA|NATS_URL|KUBECONFIG/.test(named)) return;
   if (process.env.WINDLASS_INFRA || wasBuiltOnce()) return;
-  const problem = whyNoGo();
+  const minorMin = Number(/^go 1\.(\d+)/m.exec(readFileSync('tools/infra/go.mod', 'utf8'))?.[1]);
+  const problem = whyNoGo(minorMin);
   if (problem === null) return;
-  const version = /^go (\S+)$/m.exec(readFileSync('tools/infra/go.mod', 'utf8'))?.[1];
   throw new Failure(
-    `${problem}. Install Go ${version} or later, which is needed to build the local servers. ` +
+    `${problem}. Install Go 1.${minorMin} or later, which is needed to build the local servers. ` +
       '`make run ONLY=locks` works without it. Run `make verify` to check all requirements.',
   );
 }
 
 /** Null if Go can build the servers. */
-function whyNoGo() {
+function whyNoGo(minorMin) {
   const { error, stdout } = spawnSync('go', ['version'], { encoding: 'utf8' });
   if (error !== undefined) return 'Go is missing';
   const minor = /\bgo1\.(\d+)/.exec(stdout)?.[1];
-  return Number(minor) < GO_MINOR_MIN ? `Go 1.${minor} is too old` : null;
+  return Number(minor) < minorMin ? `Go 1.${minor} is too old` : null;
 }
 
 function isOnPath(program) {

@@ -73,16 +73,12 @@ export class Link {
 
   /** The first connection. Throws `unavailable` at the deadline or signal, or if rejected. */
   async open(deadlineMs: number, stopping?: AbortSignal): Promise<void> {
-    // Not AbortSignal.timeout: Node 20 garbage-collects it if only AbortSignal.any refers to it.
-    const late = new AbortController();
-    const timer = setTimeout(() => late.abort(), deadlineMs);
     const signal = AbortSignal.any([
-      late.signal,
+      AbortSignal.timeout(deadlineMs),
       this.#closing.signal,
       ...(stopping === undefined ? [] : [stopping]),
     ]);
     const failure = await this.#connect(signal, (candidate) => candidate.isPermanent);
-    clearTimeout(timer);
     if (failure !== null) {
       const addresses = this.#options.addresses.join(', ');
       const detail = `no connection to NATS at ${addresses}: ${failure.error.message}`;
