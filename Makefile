@@ -99,6 +99,6 @@ nemesis: ## Inject faults for 10 minutes, and check that nothing is lost
 soak: ## Run all apps under steady work, and check that nothing keeps growing (MINUTES=60)
 	$(node) tools/infra/src/main.ts nats kubernetes kwok
 	@node_modules/.bin/node tools/nemesis/src/soak/main.ts $(MINUTES)
-test-upgrade: ## Upgrade from the last release under load, then roll back (FROM=v0.1.0: from this tag or commit)
+test-upgrade: ## Upgrade from the baseline under load, then roll back (FROM=v0.1.0: from this tag or commit)
 	$(node) tools/infra/src/main.ts nats kubernetes kwok
 	@node_modules/.bin/node tools/nemesis/src/upgrade/main.ts $(FROM)

@@ -35,6 +35,7 @@ updates:
     directories:
       - /libs/locks/lock-client/examples/go
       - /tools/bench/peers
+      - /tools/check/oasdiff
       - /tools/infra
       - /tools/infra/*
     schedule: { interval: monthly }

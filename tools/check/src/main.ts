@@ -1,5 +1,6 @@
 /** Runs one of the checks: `node tools/check/src/main.ts boundaries`. See README.md. */
 import { resolve } from 'node:path';
+import { checkCompatibility } from './compatibility/check-compatibility.ts';
 import { checkExamples } from './examples.ts';
 import { type Finding, formatFinding } from './finding.ts';
 import { checkProtobuf } from './protobuf.ts';
@@ -30,8 +31,12 @@ const checks: Readonly<Record<string, Check>> = {
     run: () => checkExamples(root, readSourceTree(root)),
   },
   proto: {
-    help: 'buf lint, buf breaking against the last release, generated code up to date',
+    help: 'buf lint, generated code up to date',
     run: () => checkProtobuf(root),
+  },
+  compatibility: {
+    help: 'the gRPC and REST contracts, against those of the baseline',
+    run: () => checkCompatibility(root),
   },
   settings: {
     help: 'schemas of charts, and the generated reference; --write updates them',
@@ -42,7 +47,7 @@ const checks: Readonly<Record<string, Check>> = {
 const [name = '', ...args] = process.argv.slice(2);
 const check = checks[name];
 if (check === undefined) {
-  const lines = Object.entries(checks).map(([known, { help }]) => `  ${known.padEnd(12)}${help}`);
+  const lines = Object.entries(checks).map(([known, { help }]) => `  ${known.padEnd(15)}${help}`);
   console.error(`usage: node tools/check/src/main.ts <check>\n${lines.join('\n')}`);
   process.exitCode = 2;
 } else {

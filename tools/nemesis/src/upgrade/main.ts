@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { formatTable, seededRandom } from '@windlass/base';
 import { installCommit, isCommit, temporaryFolder } from '@windlass/testkit';
+import { findBaseline } from '@windlass/tool-check/baseline';
 import { createFleet } from '../fleet/fleet.ts';
 import { connectLoad } from '../fleet/load.ts';
 import { members } from '../fleet/members.ts';
@@ -16,7 +17,7 @@ import { violationLines } from '../report.ts';
 import { combineWorkloads } from '../workloads/combine.ts';
 import type { Violation } from '../workloads/workload.ts';
 import { runUpgrade } from './upgrade.ts';
-import { findDefaultBaseline, migrate, readVersion } from './versions.ts';
+import { migrate, readVersion } from './versions.ts';
 
 const exitCodes = { ok: 0, violations: 1, usage: 2 } as const;
 const seed = 42;
@@ -33,7 +34,8 @@ async function main(): Promise<number> {
     print('`make test-upgrade` needs a Git clone, to get the old version.');
     return exitCodes.usage;
   }
-  const from = process.argv[2] ?? (await findDefaultBaseline(repository));
+  const from = process.argv[2] ?? findBaselineName();
+  if (from === null) return exitCodes.usage;
   if (!(await isCommit(repository, from))) {
     print(`FROM=${from} is not a tag or commit. In a shallow clone, run: git fetch --unshallow`);
     return exitCodes.usage;
@@ -50,6 +52,13 @@ async function main(): Promise<number> {
   cpSync(logs, savedLogs, { recursive: true });
   for (const line of violationLines(violations, savedLogs)) print(line);
   return exitCodes.violations;
+}
+
+function findBaselineName(): string | null {
+  const baseline = findBaseline(repository);
+  if (baseline.ok) return baseline.value.name;
+  print(baseline.error);
+  return null;
 }
 
 async function upgradeFrom(from: string, data: string, logs: string) {
