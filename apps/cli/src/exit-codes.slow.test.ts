@@ -52,7 +52,7 @@ const results: Readonly<Record<Stage, readonly Result[]>> = {
     [{ status: 'failed', code: 'write-rejected' }, 3, 'refused-by-kubernetes'],
     [{ status: 'failed', code: 'quota-exceeded' }, 3, 'refused-by-kubernetes'],
     [{ status: 'failed', code: 'data-exists' }, 3, 'data-exists'],
-    [{ status: 'cancelled', code: 'unknown' }, 3, 'cancelled'],
+    [{ status: 'cancelled', code: 'cancelled' }, 3, 'cancelled'],
     [{ status: 'superseded', code: 'superseded' }, 3, 'superseded'],
     [{ status: 'failed', code: 'operator-failed' }, 1, 'operator-failed'],
     [{ status: 'failed', code: 'unknown' }, 1, 'change-failed'],

@@ -88,9 +88,7 @@ describe('a node that is too old for the cluster', () => {
       await expect(rejected).rejects.toMatchObject({
         code: status.FAILED_PRECONDITION,
         message: expect.stringMatching(
-          new RegExp(
-            `lockmgr-old doesn't report which .* but this cluster runs version ${newest}\\.`,
-          ),
+          new RegExp(`lockmgr-old only supports .* but this cluster runs version ${newest}\\.`),
         ),
       });
     }, patiently);

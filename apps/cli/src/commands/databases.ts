@@ -61,12 +61,9 @@ export async function explainOperation(session: Session, operation: Operation): 
 }
 
 /** The error's code for an operation that has finished without success. */
-export function toFailureCode({ status, code = 'unknown' }: Operation): string {
-  // The status also tells these apart if an earlier version has recorded no code.
-  if (status === 'cancelled' || status === 'superseded') return status;
+export function toFailureCode({ code = 'failed' }: Operation): string {
   // Like a rollout that exceeds its progress deadline. The API's error `deadline` means "try again".
-  if (status === 'deadline') return 'change-failed';
-  return fromOperationCode(code);
+  return code === 'deadline' ? 'change-failed' : fromOperationCode(code);
 }
 
 /** Its reason, and a line for each next step. */

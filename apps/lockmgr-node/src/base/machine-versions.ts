@@ -10,11 +10,7 @@ export const machineVersionMax = Math.max(...versionTable.keys());
 
 /** The error for a rejected node, and for its operator: FAILED_PRECONDITION. */
 export function versionTooOldError(name: string, known: number, running: number): WindlassError {
-  const support =
-    known === 0
-      ? "doesn't report which versions of the lock machine it supports"
-      : `only supports versions of the lock machine up to ${known}`;
-  const message = `Node ${name} ${support}, but this cluster runs version ${running}. Upgrade that node.`;
+  const message = `Node ${name} only supports versions of the lock machine up to ${known}, but this cluster runs version ${running}. Upgrade that node.`;
   return new WindlassError('conflict', message);
 }
 

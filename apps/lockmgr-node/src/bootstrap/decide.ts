@@ -21,7 +21,7 @@ export type ProbedNode = {
     readonly listsUs: boolean;
     /** Its LOCK_TOKEN_FLOOR. */
     readonly tokenFloor: number;
-    /** Its clock, as Unix time. 0 from a version that doesn't report it. */
+    /** Its clock, as Unix time. */
     readonly nowMs: number;
   } | null;
 };

@@ -1,7 +1,11 @@
-/** The codes of operations, also while an earlier version writes the same rows. */
-import { readFile } from 'node:fs/promises';
+/** The codes of operations, and the migrations that add them. */
 import type { OperationProgress } from '@windlass/database-model/planner';
-import { everything, openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
+import {
+  everything,
+  openTestDatabase,
+  readMigration,
+  type TestDatabase,
+} from '@windlass/postgres/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createDatabaseStore, type DatabaseStore } from './store.ts';
 import { checkAndClose, createStoreCalls, result, settled } from './testing/test-store.ts';
@@ -53,16 +57,26 @@ it('keeps the code of an overdue operation, like its status', async () => {
   expect(await read(id)).toMatchObject({ status: 'deadline', code: 'deadline', isSettled: true });
 });
 
-it('has no code to go stale if an earlier version ends an operation that this one has begun', async () => {
-  const id = await restart('shared', open);
-  expect(await read(id)).toMatchObject({ code: null });
-  await failWithoutCode(id, 'no');
+it('shows the code of a later version as unknown', async () => {
+  const id = await restart('later', settled);
+  await db.rows(`UPDATE database_operations SET code = 'not-invented-yet' WHERE id = $1`, [id]);
   expect(await read(id)).toMatchObject({ code: 'unknown' });
 });
 
-it('counts a failure in the last step of an earlier version as unknown', async () => {
-  const id = await restart('repeated', { ...settled, status: 'failed' });
-  expect(await read(id)).toMatchObject({ status: 'failed', code: 'unknown' });
+it('is filled in for what an earlier version has ended, or was about to end', async () => {
+  const [failed, done] = [await restart('ended', open), await restart('succeeded', settled)];
+  const ending = await restart('ending', open);
+  await failWithoutCode(failed, 'no');
+  await db.rows('UPDATE database_operations SET code = NULL WHERE id = $1', [done]);
+  const lastStep = { kind: 'end', status: 'failed', reason: 'no' };
+  await db.rows('UPDATE database_operations SET last_step = $2 WHERE id = $1', [ending, lastStep]);
+
+  await db.rows(await readMigration('20270110010000_all_operation_codes'));
+  expect(await Promise.all([failed, done, ending].map(read))).toMatchObject([
+    { code: 'unknown' },
+    { code: 'done' },
+    { code: null, lastStep: { ...lastStep, code: 'unknown' } },
+  ]);
 });
 
 it('is given to existing rows by the migration, which leaves open operations alone', async () => {
@@ -83,10 +97,8 @@ it('is given to existing rows by the migration, which leaves open operations alo
     await failWithoutCode(id, reason);
     ids.push(id);
   }
-  const path =
-    '../../../shared/postgres/prisma/migrations/20270105040000_operation_codes/migration.sql';
   await db.rows('ALTER TABLE database_operations DROP COLUMN code, DROP COLUMN parameters');
-  await db.rows(await readFile(new URL(path, import.meta.url), 'utf8'));
+  await db.rows(await readMigration('20270105040000_operation_codes'));
 
   const operations = await Promise.all(ids.map(read));
   expect(operations.map((each) => each?.code)).toEqual([

@@ -8,7 +8,6 @@ import {
   stopDependents,
   stoppingParameters,
   storageBytes,
-  toResultCode,
 } from '@windlass/database-model';
 import { isRejection, operationCodes } from '@windlass/database-model/operation-codes';
 import type { DatabaseUpdate, OperationProgress } from '@windlass/database-model/planner';
@@ -218,7 +217,7 @@ export async function settleOperations(
  *
  * `written` keeps the status, step, code and reason of an operation that has `ended_at`, because users
  * already see it as finished. An overdue operation has ended in this sense, but isn't settled yet.
- * An open operation has no code. So a worker of an earlier version can't leave an outdated one.
+ * An open operation has no code.
  * `audited` writes an audit entry if this call ends the operation as `failed` or `deadline`.
  * The INSERT writes activity if the status or the step differs from `before`.
  */
@@ -299,8 +298,7 @@ function toProgressColumns(progress: OperationProgress): ProgressColumns {
       return { status: 'deadline', code: 'deadline', step: 'ended', recheckMs, hasFailed: false };
     }
     case 'settled': {
-      const { status, parameters } = progress;
-      const code = toResultCode(status, progress.code);
+      const { status, code = status, parameters } = progress;
       return { status, code, parameters, step: 'ended', recheckMs: 0, hasFailed: false };
     }
     default:

@@ -130,10 +130,9 @@ export const operationColumns = sql`
                      'operator', d.operator, 'userId', d.user_id, 'namespace', d.namespace,
                      'hiddenFrom', d.hidden_from) AS database`;
 
-/** An earlier version writes no code, and a later one may write a code that this one doesn't have. */
-function getCode({ code, endedAt }: OperationRow): OperationCode | null {
-  if (endedAt === null) return null;
-  return code !== null && isOperationCode(code) ? code : 'unknown';
+/** After a downgrade, a row can have the code of a later version. */
+function getCode({ code }: OperationRow): OperationCode | null {
+  return code === null || isOperationCode(code) ? code : 'unknown';
 }
 
 export function toOperationRecord(stored: OperationRow): DatabaseOperation {

@@ -1,6 +1,5 @@
-import { readFile } from 'node:fs/promises';
 import { required } from '@windlass/base';
-import { everything } from '@windlass/postgres/testing';
+import { everything, readMigration } from '@windlass/postgres/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readStatuses } from './status/read-statuses.ts';
 import {
@@ -11,11 +10,6 @@ import {
   openTestStore,
   type TestStore,
 } from './testing/test-store.ts';
-
-const migrationFile = new URL(
-  '../../../shared/postgres/prisma/migrations/20270105041000_health_facts/migration.sql',
-  import.meta.url,
-);
 
 let db: TestStore;
 beforeAll(async () => {
@@ -142,18 +136,41 @@ it('gives facts and codes to the rows from before the migration', async () => {
   );
   await db.rows('ALTER TABLE deployments DROP COLUMN health_facts');
   await db.rows('ALTER TABLE revisions DROP COLUMN error_facts CASCADE');
-  await db.rows(await readFile(migrationFile, 'utf8'));
+  await db.rows(await readMigration('20270105041000_health_facts'));
   // Later migrations have added columns to the view.
   await db.rows(`CREATE OR REPLACE VIEW request_records AS ${view?.query}`);
 
   for (const [index, [, , facts]] of oldHealths.entries())
     expect((await readDeployment(`old-${index}`)).healthFacts).toEqual(facts);
   expect((await readDeployment('old-0')).warnings).toEqual([
-    { ...secret, code: 'unknown' },
+    secret,
     { ...port, code: 'target-port-unknown', parameters: { port: '53/UDP' } },
   ]);
   expect((await readStatus('old-failure')).request.error).toEqual({
     ...refused,
     parameters: { quota: 'failed' },
   });
+});
+
+it('gives a code to each warning that still lacks one', async () => {
+  await observe('uncoded', {});
+  const coded = { code: 'claim-kept', field: 'volumeClaims', message: 'Kept.' };
+  const plain = { field: 'Secret/a', message: 'Missing.' };
+  const port = { field: 'service', message: 'The Service sends requests to port 80, but …' };
+  for (const table of ['deployments', 'revisions'])
+    await db.rows(`UPDATE ${table} SET warnings = $1 WHERE identifier = 'uncoded'`, [
+      JSON.stringify([coded, plain, port]),
+    ]);
+
+  await db.rows(await readMigration('20270110010100_deployment_warning_codes'));
+  await db.rows(await readMigration('20270110010200_revision_warning_codes'));
+  const others = [coded, { ...plain, code: 'unknown' }];
+  expect((await readDeployment('uncoded')).warnings).toEqual([
+    ...others,
+    { ...port, code: 'target-port-unknown', parameters: { port: '80' } },
+  ]);
+  expect(await db.store.readWarnings('uncoded', 1)).toEqual([
+    ...others,
+    { ...port, code: 'unknown' },
+  ]);
 });

@@ -276,10 +276,8 @@ async function expirePreview({ prisma }: Postgres, id: string, expiresAt: Date):
 
 /** The longest time that a preview has been closing. 0 if none is closing. */
 async function measureClosingMs({ prisma }: Postgres): Promise<number> {
-  // An older version doesn't record the start of a cleanup. Then the preview's age is the bound.
   const [row] = await prisma.$queryRaw<[{ readonly oldestMs: number }]>`
-    SELECT coalesce(extract(epoch FROM now() - min(greatest(released_at, created_at))) * 1000, 0)::float8
-           AS "oldestMs"
+    SELECT coalesce(extract(epoch FROM now() - min(released_at)) * 1000, 0)::float8 AS "oldestMs"
       FROM previews WHERE state = 'closing'`;
   return row.oldestMs;
 }

@@ -4,7 +4,7 @@ export { readAdoption } from './adoption.ts';
 export { isRescue, listOvertaken } from './early-start.ts';
 export { describeStuck, describeWayOut, explainWait, toCancelStep } from './explain-wait.ts';
 export { findConflict } from './find-conflict.ts';
-export { FinalStatus, failureStatuses, toResultCode } from './next-step.ts';
+export { FinalStatus, failureStatuses } from './next-step.ts';
 export { type OperationMark, readMark } from './operation-mark.ts';
 export { findChangeProblems, type PutPlan, planPut } from './plan-put.ts';
 export {

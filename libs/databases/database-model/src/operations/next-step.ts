@@ -34,11 +34,6 @@ export type FinalStatus = (typeof FinalStatus)[keyof typeof FinalStatus];
 /** The statuses of an operation that went wrong, and that nobody has cancelled or replaced. */
 export const failureStatuses: readonly string[] = [FinalStatus.Failed, FinalStatus.Deadline];
 
-/** A failure only lacks a code if an earlier version has saved it as the operation's last step. */
-export function toResultCode(status: FinalStatus, code?: OperationCode): OperationCode {
-  return code ?? (status === FinalStatus.Failed ? 'unknown' : status);
-}
-
 /** The database's resource in the cluster. terminating: it is being deleted. */
 type ResourceState = 'absent' | 'terminating' | 'present';
 
@@ -111,7 +106,7 @@ export type Step =
   | {
       readonly kind: 'end';
       readonly status: FinalStatus;
-      /** Only a failure needs one: see `toResultCode`. */
+      /** By default its status, which is a code too. */
       readonly code?: OperationCode;
       readonly reason: string;
       /** Its correction runs next, and inherits the fields that it doesn't set itself. */

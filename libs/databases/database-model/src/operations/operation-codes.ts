@@ -34,7 +34,8 @@ export const operationCodes = {
   'restore-incomplete': 'The restored data is incomplete. A retry accepts it.',
   'stop-rejected': 'Kubernetes has rejected the attempt to stop it.',
   failed: 'It has failed for another reason.',
-  unknown: 'An earlier version of Windlass has finished it, and recorded no code.',
+  unknown:
+    'Another version of Windlass has finished it, with no code or with one that this version lacks.',
 } as const;
 
 export type OperationCode = keyof typeof operationCodes;

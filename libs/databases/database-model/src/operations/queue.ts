@@ -20,7 +20,7 @@ export type QueueEntry = Omit<
 export type Settlement = {
   readonly id: string;
   readonly status: FinalStatus;
-  /** Only a failure needs one: see `toResultCode`. */
+  /** By default its status, which is a code too. */
   readonly code?: OperationCode;
   readonly parameters?: OperationParameters;
   readonly reason: string;

@@ -45,7 +45,7 @@ export type Drift = {
   readonly reason: keyof typeof driftReasons;
   readonly kind: string;
   readonly name: string;
-  /** For `ObjectChanged`, unless an older worker has stored it. */
+  /** Only for `ObjectChanged`. */
   readonly fields?: readonly string[];
   /** Names fields, but no values. */
   readonly message: string;

@@ -55,7 +55,6 @@ it('keeps an unknown target in the status only if a change has warned about it',
 
 it.each([
   ['other wording', { message: 'Reworded.' }, 1],
-  ['no code, from an older worker', { code: 'unknown', message: '', parameters: {} }, 1],
   ['another port', { parameters: { port: '82' } }, 0],
 ] as const)(
   'recalls an unknown target by its code, after a warning with %s',

@@ -9,8 +9,7 @@ import {
   type Warning,
 } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { type Model, sql, toSanitizedJson } from '@windlass/postgres/sql';
-import { toWarnings } from '../requests/records.ts';
+import { fromJson, type Model, sql, toSanitizedJson } from '@windlass/postgres/sql';
 import type { LeasedRevision } from '../revisions/revisions.ts';
 import { changedData } from './deployment-row.ts';
 
@@ -75,7 +74,7 @@ export async function listDriftCandidates(
                 THEN jsonb_build_object('revision', o.revision, 'spec', o.spec) END AS open,
            d.warnings, (SELECT id FROM installation WHERE singleton) AS installation
       FROM ${candidates} AND d.namespace = ${namespace}`;
-  return rows.map((row) => ({ ...row, warnings: toWarnings(row.warnings) }));
+  return rows.map((row) => ({ ...row, warnings: fromJson<Warning[]>(row.warnings) }));
 }
 
 /**
@@ -129,7 +128,7 @@ export async function readLastingWarnings(
 ): Promise<readonly Warning[]> {
   const query = { where: { identifier, requestId }, select: { warnings: true } };
   const row = await prisma.deployment.findFirst(query);
-  return toWarnings(row?.warnings ?? []);
+  return fromJson<Warning[]>(row?.warnings ?? []);
 }
 
 /** Null: it has no jobs any more. */

@@ -21,7 +21,6 @@ import {
   sql,
 } from '@windlass/postgres/sql';
 import { readStoredFacts } from '../stored-facts.ts';
-import { toWarnings } from './records.ts';
 import type { DeploymentRecord } from './requests.ts';
 
 /** SQL: `hiddenFrom` for deployments as d. One that is in the cluster is never hidden. */
@@ -141,7 +140,7 @@ export function toDeploymentRecord(selected: DeploymentRow): DeploymentRecord {
     healthFacts: facts,
     conditions: fromJson(row.conditions),
     drift: fromJson(row.drift),
-    warnings: toWarnings(row.warnings),
+    warnings: fromJson(row.warnings),
     labels: fromJson(row.labels),
     outsideChanges: fromJson(row.outsideChanges),
   };

@@ -4,12 +4,7 @@ import type { Postgres } from '@windlass/postgres';
 import { fromJson, sql } from '@windlass/postgres/sql';
 import { findKey } from './change-request.ts';
 import { type ObservedStateRow, selectObservedState, toObservedState } from './read-seen.ts';
-import {
-  type ListedRevisionRow,
-  listedRevisionColumns,
-  toListedRevision,
-  toWarnings,
-} from './records.ts';
+import { type ListedRevisionRow, listedRevisionColumns, toListedRevision } from './records.ts';
 import type { ChangeInput, ListedRevision, RequestRecord } from './requests.ts';
 
 /** An observation from before a repair can be recorded just after it. That must not fail a wait. */
@@ -69,7 +64,7 @@ export async function readWarnings(
 ): Promise<Warning[]> {
   const [row] = await prisma.$queryRaw<{ warnings: unknown }[]>`
     SELECT warnings FROM revisions WHERE identifier = ${identifier} AND revision = ${revision}`;
-  return toWarnings(row?.warnings ?? []);
+  return fromJson(row?.warnings ?? []);
 }
 
 /** The revision of the first attempt with this idempotency key. Null if there was none. */

@@ -81,7 +81,7 @@ export function toListedRevision(stored: ListedRevisionRow): ListedRevision {
     release: fromJson(row.release),
     waitsFor: fromJson(row.waitsFor),
     degraded: fromJson(row.degraded),
-    warnings: toWarnings(row.warnings),
+    warnings: fromJson(row.warnings),
     error: toRevisionError({ errorCode, errorMessage, errorFacts }),
   };
 }
@@ -102,10 +102,4 @@ export function toErrorColumns(
   const { code, message: wholeMessage, ...facts } = error;
   const message = truncateMessage(wholeMessage);
   return { error_code: code, error_message: message, error_facts: toStoredFacts(message, facts) };
-}
-
-/** Older workers store warnings without a code. */
-export function toWarnings(column: unknown): Warning[] {
-  const stored: readonly (Omit<Warning, 'code'> & Partial<Warning>)[] = fromJson(column);
-  return stored.map((warning) => ({ code: 'unknown', ...warning }));
 }

@@ -26,6 +26,14 @@ const frozenChecksums = {
   '20270109213100_waiting_revisions':
     'cea567334a6f41337a03bd3cfb50533e080ee6ca9ffb136b612f3947f02bf9e6',
   '20270109213200_preview_jobs': 'c75bb381308b5c494df321b00dcb76664f1ae0d007571921e74f267e4dcb4afc',
+  '20270110010000_all_operation_codes':
+    'b896ad166e24e8da55b39d8c4383d2807d98bfc6a9ce0ef6f8887bf2f4aa9c91',
+  '20270110010100_deployment_warning_codes':
+    '6940f9a5a1df83a3977ca01c96e1e3d19e2ece585dbb269779369732fd52fbeb',
+  '20270110010200_revision_warning_codes':
+    '2ec4e57c7b3c9b8c22b737b704f0f6e06c476e610efb44587884f388e9e26279',
+  '20270110010300_cleanup_start':
+    '1737f62e4446a178d4dd96f7afc053724925087416bb22f4a1096906fda86f3d',
 };
 
 it('no migration was edited: add a new one instead, and list its checksum here', async () => {

@@ -1,4 +1,5 @@
 /** For the integration tests of the journal and the stores: a separate, migrated database. */
+import { readFile } from 'node:fs/promises';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually, testPostgres } from '@windlass/testkit';
 import type { QueryResultRow } from 'pg';
@@ -35,6 +36,13 @@ export type TestDatabase = {
   /** Fails if a connection wasn't returned to its pool. */
   readonly close: () => Promise<void>;
 };
+
+export function readMigration(name: string): Promise<string> {
+  return readFile(
+    new URL(`../../prisma/migrations/${name}/migration.sql`, import.meta.url),
+    'utf8',
+  );
+}
 
 export function connectForTest(url: string, poolMax = 10): Promise<Postgres> {
   const metrics = createMetrics('test');

@@ -33,12 +33,7 @@ export function listUnknownTargets({ targets, known, describesMainContainer }: P
   );
 }
 
-/**
- * An older worker stores its warning without a code, so only the field is known. No other lasting
- * warning has the field of a target.
- */
-function isAbout({ code, field, parameters }: Warning, target: Target): boolean {
-  if (code === 'unknown') return field === target.field;
+function isAbout({ code, parameters }: Warning, target: Target): boolean {
   return code === 'target-port-unknown' && parameters?.port === target.port;
 }
 

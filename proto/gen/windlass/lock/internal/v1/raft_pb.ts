@@ -649,8 +649,8 @@ export type JoinRequest = Message<"windlass.lock.internal.v1.JoinRequest"> & {
   member?: RaftMember | undefined;
 
   /**
-   * Newest version of the lock machine that the node supports; 0 from nodes that predate this
-   * field. If the cluster runs a newer one, the call fails with FAILED_PRECONDITION.
+   * Newest version of the lock machine that the node supports. If the cluster runs a newer one, the
+   * call fails with FAILED_PRECONDITION.
    *
    * @generated from field: uint32 machine_version_max = 3;
    */
