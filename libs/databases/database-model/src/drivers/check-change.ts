@@ -6,7 +6,7 @@ import { isLarger, type SpecChange } from '../spec/operations.ts';
 import { checkLoginVersion } from '../spec/read-only-login.ts';
 import { checkSynchronous } from '../spec/synchronous.ts';
 import { type DatabaseSpec, defaultSpec, Operator } from '../spec/types.ts';
-import { checkArchiveTimeout } from './cloudnative-pg-archive.ts';
+import { checkArchiveTimeout } from './cloudnative-pg/archive.ts';
 import type { Driver } from './driver.ts';
 
 /** The problems of a change of the spec. @param grownFrom the size before a running `grow` */

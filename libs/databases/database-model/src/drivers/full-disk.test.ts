@@ -1,6 +1,6 @@
 import type { Pod } from '@windlass/kube-model';
 import { expect, it } from 'vitest';
-import { cloudNativePgDriver } from './cloudnative-pg.ts';
+import { cloudNativePgDriver } from './cloudnative-pg/driver.ts';
 import { describeExpansion } from './full-disk.ts';
 import { checkInstances } from './instances.ts';
 

@@ -4,9 +4,9 @@ export {
   archiveDelayMs,
   findRecoveryWindow,
   type RecoveryWindow,
-} from './cloudnative-pg-archive.ts';
-export { cloudNativePgKinds } from './cloudnative-pg-backups.ts';
-export { describeRejectedWrite } from './cloudnative-pg-scaling.ts';
+} from './cloudnative-pg/archive.ts';
+export { cloudNativePgKinds } from './cloudnative-pg/backups.ts';
+export { describeRejectedWrite } from './cloudnative-pg/scaling.ts';
 export type {
   Archive,
   Backup,

@@ -2,7 +2,7 @@
 import { required } from '@windlass/base';
 import { OperationType } from '../spec/operations.ts';
 import { type Adopted, type DatabaseSpec, Engine, type Operator } from '../spec/types.ts';
-import { cloudNativePgDriver } from './cloudnative-pg.ts';
+import { cloudNativePgDriver } from './cloudnative-pg/driver.ts';
 import { formatMySqlLine, formatPostgresLine, formatRedisLine } from './config-lines.ts';
 import type { AdoptionDriver, Driver, LoginSecrets, RequestDriver } from './driver.ts';
 import { kubeDbDriver, toPostgresScaling } from './kubedb.ts';

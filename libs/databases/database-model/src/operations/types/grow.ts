@@ -5,7 +5,7 @@
  *                operator has finished it.
  *     worker     CloudNativePG. The worker raises the size of each volume claim, and then that in the
  *                resource. The operation is done when all instances are ready, and each claim has the
- *                new capacity (drivers/cloudnative-pg-changes.ts).
+ *                new capacity (drivers/cloudnative-pg/changes.ts).
  *
  * CloudNativePG would raise the claims itself, but not while a disk is full, a Job is running, or a
  * pod is pending. On a full disk, the worker even raises them before the operation's turn: see

@@ -2,7 +2,7 @@
 
 import { attempt } from '../../cluster/snapshot.ts';
 import { type ClusterWrite, toJsonPatch } from '../../cluster/writes.ts';
-import { describeRejectedWrite } from '../../drivers/cloudnative-pg-scaling.ts';
+import { describeRejectedWrite } from '../../drivers/cloudnative-pg/scaling.ts';
 import type { Problem } from '../operation-codes.ts';
 import { failIfDenied, toWriteProblem } from '../steps/checks.ts';
 import { type OperationContext, toChangeInput } from '../steps/context.ts';

@@ -6,11 +6,11 @@
  * no longer hold. See docs/design-decisions/0069-backups-with-the-barman-cloud-plugin.md.
  */
 import { citeGuide } from '@windlass/base';
-import type { PatchOperation } from '../cluster/writes.ts';
-import { staysUnscheduled } from '../spec/backup-schedule.ts';
-import { parseVersion } from '../spec/choose-version.ts';
-import { isCreation, OperationType } from '../spec/operations.ts';
-import { type ClusterObject, type DatabaseSpec, RequestPhase } from '../spec/types.ts';
+import type { PatchOperation } from '../../cluster/writes.ts';
+import { staysUnscheduled } from '../../spec/backup-schedule.ts';
+import { parseVersion } from '../../spec/choose-version.ts';
+import { isCreation, OperationType } from '../../spec/operations.ts';
+import { type ClusterObject, type DatabaseSpec, RequestPhase } from '../../spec/types.ts';
 import type {
   Archive,
   Backup,
@@ -19,9 +19,9 @@ import type {
   PlannedChange,
   ScheduleInput,
   ScheduleWrite,
-} from './driver.ts';
-import { asString, field, listField } from './fields.ts';
-import { toManifest, toObjectKind, toOwnerReferences } from './manifests.ts';
+} from '../driver.ts';
+import { asString, field, listField } from '../fields.ts';
+import { toManifest, toObjectKind, toOwnerReferences } from '../manifests.ts';
 
 const group = 'postgresql.cnpg.io';
 export const cloudNativePgKinds = {

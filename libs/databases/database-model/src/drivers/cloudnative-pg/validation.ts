@@ -3,9 +3,9 @@
  * one written, whatever the volumes have. So one write turns the validation off, and lowers only the
  * size. The next write turns the validation on again.
  */
-import { type ClusterWrite, toMergePatch } from '../cluster/writes.ts';
-import type { ClusterObject } from '../spec/types.ts';
-import { cloudNativePgKinds } from './cloudnative-pg-backups.ts';
+import { type ClusterWrite, toMergePatch } from '../../cluster/writes.ts';
+import type { ClusterObject } from '../../spec/types.ts';
+import { cloudNativePgKinds } from './backups.ts';
 
 const { clusters } = cloudNativePgKinds;
 const validationName = 'cnpg.io/validation';

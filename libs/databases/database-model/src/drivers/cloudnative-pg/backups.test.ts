@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { OperationType, SpecChange } from '../spec/operations.ts';
-import { type ClusterObject, type DatabaseSpec, defaultSpec } from '../spec/types.ts';
-import { cloudNativePgDriver as driver } from './cloudnative-pg.ts';
-import { findArchive, pluginName } from './cloudnative-pg-backups.ts';
+import type { OperationType, SpecChange } from '../../spec/operations.ts';
+import { type ClusterObject, type DatabaseSpec, defaultSpec } from '../../spec/types.ts';
+import { findArchive, pluginName } from './backups.ts';
+import { cloudNativePgDriver as driver } from './driver.ts';
 
 const resourceName = 'orders-x7k2p';
 const identity = { name: 'orders', resourceName, namespace: 'shop', userId: 'a', userLabel: 'a' };

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { findRecoveryWindow, readArchiving } from './cloudnative-pg-archive.ts';
-import { cloudNativePgBackups, pluginName } from './cloudnative-pg-backups.ts';
+import { findRecoveryWindow, readArchiving } from './archive.ts';
+import { cloudNativePgBackups, pluginName } from './backups.ts';
 
 const at = (time: string) => `2026-12-27T${time}:00Z`;
 const toParameters = (serverName: string) => ({ barmanObjectName: 'store', serverName });

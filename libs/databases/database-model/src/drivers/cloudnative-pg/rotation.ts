@@ -3,14 +3,14 @@
  * An annotation names the old Secret first. So a worker that continues after a crash can tell the
  * new Secret from the old one, and doesn't replace the password twice.
  */
-import { secrets } from '../cluster/kinds.ts';
-import type { Cluster } from '../cluster/snapshot.ts';
-import { type ClusterWrite, toDeletion, toMergePatch } from '../cluster/writes.ts';
-import type { ClusterObject } from '../spec/types.ts';
-import { cloudNativePgKinds } from './cloudnative-pg-backups.ts';
-import { findSecret } from './cloudnative-pg-objects.ts';
-import type { ChangeInput, LiveState } from './driver.ts';
-import { field } from './fields.ts';
+import { secrets } from '../../cluster/kinds.ts';
+import type { Cluster } from '../../cluster/snapshot.ts';
+import { type ClusterWrite, toDeletion, toMergePatch } from '../../cluster/writes.ts';
+import type { ClusterObject } from '../../spec/types.ts';
+import type { ChangeInput, LiveState } from '../driver.ts';
+import { field } from '../fields.ts';
+import { cloudNativePgKinds } from './backups.ts';
+import { findSecret } from './objects.ts';
 
 /** Its value is `<when the operation was accepted>/<UID of the Secret>`. */
 const replacedName = 'windlass.dev/replaced-secret';

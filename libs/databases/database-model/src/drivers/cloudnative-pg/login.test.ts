@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { type ClusterObject, defaultSpec } from '../spec/types.ts';
-import { checkChange } from './check-change.ts';
-import { cloudNativePgDriver as driver } from './cloudnative-pg.ts';
-import { cloudNativePgLogin as login, readLoginProgress } from './cloudnative-pg-login.ts';
-import type { ChangeInput, LiveState } from './driver.ts';
-import { field } from './fields.ts';
-import { getDriver } from './registry.ts';
+import { type ClusterObject, defaultSpec } from '../../spec/types.ts';
+import { checkChange } from '../check-change.ts';
+import type { ChangeInput, LiveState } from '../driver.ts';
+import { field } from '../fields.ts';
+import { getDriver } from '../registry.ts';
+import { cloudNativePgDriver as driver } from './driver.ts';
+import { cloudNativePgLogin as login, readLoginProgress } from './login.ts';
 
 const identity = {
   name: 'orders',

@@ -1,12 +1,12 @@
 /** The objects that CloudNativePG creates for a Cluster: how to find them, and which ones the worker removes. */
 import type { Job } from '@windlass/kube-model';
-import { jobs, pods, secrets, volumeClaims } from '../cluster/kinds.ts';
-import type { Cluster } from '../cluster/snapshot.ts';
-import { type ClusterWrite, toDeletion } from '../cluster/writes.ts';
-import type { ClusterObject } from '../spec/types.ts';
-import { cloudNativePgAdoption } from './cloudnative-pg-adoption.ts';
-import type { Selectors } from './driver.ts';
-import { field } from './fields.ts';
+import { jobs, pods, secrets, volumeClaims } from '../../cluster/kinds.ts';
+import type { Cluster } from '../../cluster/snapshot.ts';
+import { type ClusterWrite, toDeletion } from '../../cluster/writes.ts';
+import type { ClusterObject } from '../../spec/types.ts';
+import type { Selectors } from '../driver.ts';
+import { field } from '../fields.ts';
+import { cloudNativePgAdoption } from './adoption.ts';
 
 export const clusterLabel = 'cnpg.io/cluster';
 export const instanceSelector = 'cnpg.io/podRole=instance';

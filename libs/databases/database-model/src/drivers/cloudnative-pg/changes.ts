@@ -5,31 +5,37 @@
  */
 
 import { required } from '@windlass/base';
-import { attempt, type Cluster } from '../cluster/snapshot.ts';
-import type { ClusterWrite, PatchOperation } from '../cluster/writes.ts';
-import { staysUnscheduled } from '../spec/backup-schedule.ts';
+import { attempt, type Cluster } from '../../cluster/snapshot.ts';
+import type { ClusterWrite, PatchOperation } from '../../cluster/writes.ts';
+import { staysUnscheduled } from '../../spec/backup-schedule.ts';
 import {
   isAppliedTo,
   isLarger,
   isLoginChange,
   isSameValue,
   OperationType,
-} from '../spec/operations.ts';
-import { type ClusterObject, DatabaseHealth } from '../spec/types.ts';
+} from '../../spec/operations.ts';
+import { type ClusterObject, DatabaseHealth } from '../../spec/types.ts';
+import type {
+  Change,
+  ChangeDriver,
+  ChangeInput,
+  ChangeProgress,
+  LiveObjects,
+  LiveState,
+} from '../driver.ts';
+import { asString, field, findContainer, listField } from '../fields.ts';
+import { toResources } from '../manifests.ts';
+import { type Marker, readServerLog } from '../server-log.ts';
 import {
   cloudNativePgKinds,
   findArchive,
   hasSidecar,
   toArchivingPatch,
   toUpdatePatch,
-} from './cloudnative-pg-backups.ts';
-import { cloudNativePgLogin, readLoginProgress } from './cloudnative-pg-login.ts';
-import {
-  findSecret,
-  listClaims,
-  listInstances,
-  removeSurplusJoins,
-} from './cloudnative-pg-objects.ts';
+} from './backups.ts';
+import { cloudNativePgLogin, readLoginProgress } from './login.ts';
+import { findSecret, listClaims, listInstances, removeSurplusJoins } from './objects.ts';
 import {
   container,
   findCondition,
@@ -39,31 +45,10 @@ import {
   readCluster,
   toHibernation,
   toImageFields,
-} from './cloudnative-pg-resource.ts';
-import {
-  hasNewPassword,
-  isSecretDeleted,
-  planRotation,
-  toOwnerSecretName,
-} from './cloudnative-pg-rotation.ts';
-import {
-  awaitsQuorum,
-  findQuorumKind,
-  readScalingProgress,
-  toScaling,
-} from './cloudnative-pg-scaling.ts';
-import { lowerSize } from './cloudnative-pg-validation.ts';
-import type {
-  Change,
-  ChangeDriver,
-  ChangeInput,
-  ChangeProgress,
-  LiveObjects,
-  LiveState,
-} from './driver.ts';
-import { asString, field, findContainer, listField } from './fields.ts';
-import { toResources } from './manifests.ts';
-import { type Marker, readServerLog } from './server-log.ts';
+} from './resource.ts';
+import { hasNewPassword, isSecretDeleted, planRotation, toOwnerSecretName } from './rotation.ts';
+import { awaitsQuorum, findQuorumKind, readScalingProgress, toScaling } from './scaling.ts';
+import { lowerSize } from './validation.ts';
 
 const restartName = 'kubectl.kubernetes.io/restartedAt';
 /**

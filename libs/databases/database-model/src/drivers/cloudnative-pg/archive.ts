@@ -2,10 +2,10 @@
  * The state of a Cluster's archive, and the times that it can be restored to. The store's own
  * `serverRecoveryWindow` isn't used: it is out of date when databases share the store.
  */
-import type { ClusterObject, Reading } from '../spec/types.ts';
-import { findArchive } from './cloudnative-pg-backups.ts';
-import type { Archive, Backup } from './driver.ts';
-import { asString, field, listField } from './fields.ts';
+import type { ClusterObject, Reading } from '../../spec/types.ts';
+import type { Archive, Backup } from '../driver.ts';
+import { asString, field, listField } from '../fields.ts';
+import { findArchive } from './backups.ts';
 
 /** PostgreSQL uploads an incomplete WAL file after five minutes. One more is for the upload. */
 export const archiveDelayMs = 360_000;

@@ -2,24 +2,24 @@
  * CloudNativePG (postgresql.cnpg.io/v1), based on its definitions and its controller's source code. It has no
  * request objects: Windlass changes the resource itself, and the controller applies the change.
  *
- * Read next: cloudnative-pg-resource.ts, and cloudnative-pg-changes.ts.
+ * Read next: resource.ts, and changes.ts.
  */
 
-import { toJsonPatch } from '../cluster/writes.ts';
-import { OperationType } from '../spec/operations.ts';
-import { Engine, Operator } from '../spec/types.ts';
-import { cloudNativePgAdoption } from './cloudnative-pg-adoption.ts';
-import { cloudNativePgBackups, cloudNativePgKinds } from './cloudnative-pg-backups.ts';
-import { cloudNativePgChanges, markerName } from './cloudnative-pg-changes.ts';
-import { cloudNativePgExtensions } from './cloudnative-pg-extensions.ts';
-import { cloudNativePgLogin } from './cloudnative-pg-login.ts';
-import { clusterLabel, instanceSelector, toSelectors } from './cloudnative-pg-objects.ts';
-import { container, listOffers, readCluster, toResource } from './cloudnative-pg-resource.ts';
-import { cloudNativePgRestore, planCleanup } from './cloudnative-pg-restore.ts';
-import { toOwnerSecretName } from './cloudnative-pg-rotation.ts';
-import { repairValidation } from './cloudnative-pg-validation.ts';
-import type { Driver } from './driver.ts';
-import { postgresOwnParameters } from './own-parameters.ts';
+import { toJsonPatch } from '../../cluster/writes.ts';
+import { OperationType } from '../../spec/operations.ts';
+import { Engine, Operator } from '../../spec/types.ts';
+import type { Driver } from '../driver.ts';
+import { postgresOwnParameters } from '../own-parameters.ts';
+import { cloudNativePgAdoption } from './adoption.ts';
+import { cloudNativePgBackups, cloudNativePgKinds } from './backups.ts';
+import { cloudNativePgChanges, markerName } from './changes.ts';
+import { cloudNativePgExtensions } from './extensions.ts';
+import { cloudNativePgLogin } from './login.ts';
+import { clusterLabel, instanceSelector, toSelectors } from './objects.ts';
+import { container, listOffers, readCluster, toResource } from './resource.ts';
+import { cloudNativePgRestore, planCleanup } from './restore.ts';
+import { toOwnerSecretName } from './rotation.ts';
+import { repairValidation } from './validation.ts';
 
 const { catalogues, clusters } = cloudNativePgKinds;
 

@@ -6,12 +6,12 @@
  * stopped is compared with the last segment that the original has uploaded: the mark.
  */
 
-import type { PatchOperation } from '../cluster/writes.ts';
-import type { ClusterObject, RestoreSource } from '../spec/types.ts';
-import { type ArchiveMark } from '../spec/types.ts';
-import { findArchive, pluginName, sidecarName } from './cloudnative-pg-backups.ts';
-import { type RestoreDriver, type RestoreInput, type RestoreReading } from './driver.ts';
-import { asString, field, parseJson } from './fields.ts';
+import type { PatchOperation } from '../../cluster/writes.ts';
+import type { ClusterObject, RestoreSource } from '../../spec/types.ts';
+import { type ArchiveMark } from '../../spec/types.ts';
+import { type RestoreDriver, type RestoreInput, type RestoreReading } from '../driver.ts';
+import { asString, field, parseJson } from '../fields.ts';
+import { findArchive, pluginName, sidecarName } from './backups.ts';
 
 const sourceName = 'windlass-restore';
 const jobRole = 'full-recovery';

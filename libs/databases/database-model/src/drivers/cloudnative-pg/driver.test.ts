@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { OperationType, SpecChange } from '../spec/operations.ts';
-import type { ClusterObject, DatabaseSpec } from '../spec/types.ts';
-import { defaultSpec } from '../spec/types.ts';
-import { cloudNativePgDriver as driver } from './cloudnative-pg.ts';
-import type { ChangeProgress, LiveState } from './driver.ts';
+import type { OperationType, SpecChange } from '../../spec/operations.ts';
+import type { ClusterObject, DatabaseSpec } from '../../spec/types.ts';
+import { defaultSpec } from '../../spec/types.ts';
+import type { ChangeProgress, LiveState } from '../driver.ts';
+import { cloudNativePgDriver as driver } from './driver.ts';
 
 const identity = {
   name: 'orders',

@@ -5,15 +5,15 @@
  */
 
 import { canonicalJson } from '@windlass/base';
-import type { MergePatch } from '../cluster/writes.ts';
-import { isCreation, isLoginChange, OperationType } from '../spec/operations.ts';
-import { checkLoginVersion } from '../spec/read-only-login.ts';
-import { type ClusterObject, type DatabaseSpec, Engine } from '../spec/types.ts';
-import { cloudNativePgKinds } from './cloudnative-pg-backups.ts';
-import type { ChangeInput, ChangeProgress, LiveState, LoginDriver } from './driver.ts';
-import { asString, field, listField } from './fields.ts';
-import { toOwnerReferences } from './manifests.ts';
-import { toUrl } from './url.ts';
+import type { MergePatch } from '../../cluster/writes.ts';
+import { isCreation, isLoginChange, OperationType } from '../../spec/operations.ts';
+import { checkLoginVersion } from '../../spec/read-only-login.ts';
+import { type ClusterObject, type DatabaseSpec, Engine } from '../../spec/types.ts';
+import type { ChangeInput, ChangeProgress, LiveState, LoginDriver } from '../driver.ts';
+import { asString, field, listField } from '../fields.ts';
+import { toOwnerReferences } from '../manifests.ts';
+import { toUrl } from '../url.ts';
+import { cloudNativePgKinds } from './backups.ts';
 
 const roleName = 'windlass_reader';
 /** On the Secret. It keeps a repeated write from replacing the password again. */

@@ -1,11 +1,11 @@
 /** Extensions with CloudNativePG (1.26 or newer). Its superuser installs those that a Database lists. */
 
 import { isManaged } from '@windlass/kube-model';
-import { isCreation, OperationType } from '../spec/operations.ts';
-import { cloudNativePgKinds } from './cloudnative-pg-backups.ts';
-import type { BackupObjectDriver } from './driver.ts';
-import { asString, field, listField } from './fields.ts';
-import { toManifest, toOwnerReferences } from './manifests.ts';
+import { isCreation, OperationType } from '../../spec/operations.ts';
+import type { BackupObjectDriver } from '../driver.ts';
+import { asString, field, listField } from '../fields.ts';
+import { toManifest, toOwnerReferences } from '../manifests.ts';
+import { cloudNativePgKinds } from './backups.ts';
 
 const { clusters, databases } = cloudNativePgKinds;
 const getName = (entry: unknown) => asString(field(entry, 'name'));

@@ -1,10 +1,6 @@
 import { expect, it } from 'vitest';
-import { cloudNativePgDriver } from './cloudnative-pg.ts';
-import {
-  cloudNativePgRestore,
-  explainFailedRecovery,
-  toRecoveryFields,
-} from './cloudnative-pg-restore.ts';
+import { cloudNativePgDriver } from './driver.ts';
+import { cloudNativePgRestore, explainFailedRecovery, toRecoveryFields } from './restore.ts';
 
 const source = { store: 'lost', archive: 'orders-x7k2p' };
 const time = '2026-12-27T09:30:00Z';

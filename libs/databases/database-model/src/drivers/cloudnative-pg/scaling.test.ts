@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { nextFix, planDatabase } from '../drift/index.ts';
-import type { OperationType, SpecChange } from '../spec/operations.ts';
-import { type ClusterObject, defaultSpec } from '../spec/types.ts';
-import { cloudNativePgDriver as driver } from './cloudnative-pg.ts';
-import { synchronousSettings as ours } from './cloudnative-pg-scaling.ts';
+import { nextFix, planDatabase } from '../../drift/index.ts';
+import type { OperationType, SpecChange } from '../../spec/operations.ts';
+import { type ClusterObject, defaultSpec } from '../../spec/types.ts';
+import { cloudNativePgDriver as driver } from './driver.ts';
+import { synchronousSettings as ours } from './scaling.ts';
 
 const on = { replicas: 3, synchronous: true };
 const path = '/spec/postgresql/synchronous';

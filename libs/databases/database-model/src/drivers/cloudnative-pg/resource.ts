@@ -1,5 +1,5 @@
 /** The Cluster of CloudNativePG: how to make one from a spec, and how to read its spec and health. */
-import { type Offer, parseVersion } from '../spec/choose-version.ts';
+import { type Offer, parseVersion } from '../../spec/choose-version.ts';
 import {
   type ClusterObject,
   DatabaseHealth,
@@ -7,16 +7,16 @@ import {
   type DatabaseSpec,
   type Manifest,
   type Reading,
-} from '../spec/types.ts';
-import { readArchiving } from './cloudnative-pg-archive.ts';
-import { cloudNativePgKinds, toArchivingFields } from './cloudnative-pg-backups.ts';
-import { hasReadOnlyLogin, toLoginFields } from './cloudnative-pg-login.ts';
-import { clusterLabel } from './cloudnative-pg-objects.ts';
-import { toRecoveryFields } from './cloudnative-pg-restore.ts';
-import { isSynchronous, synchronousSettings, toInstances } from './cloudnative-pg-scaling.ts';
-import { asString, field, listField } from './fields.ts';
-import { readFullDisk } from './full-disk.ts';
-import { toManifest, toResources } from './manifests.ts';
+} from '../../spec/types.ts';
+import { asString, field, listField } from '../fields.ts';
+import { readFullDisk } from '../full-disk.ts';
+import { toManifest, toResources } from '../manifests.ts';
+import { readArchiving } from './archive.ts';
+import { cloudNativePgKinds, toArchivingFields } from './backups.ts';
+import { hasReadOnlyLogin, toLoginFields } from './login.ts';
+import { clusterLabel } from './objects.ts';
+import { toRecoveryFields } from './restore.ts';
+import { isSynchronous, synchronousSettings, toInstances } from './scaling.ts';
 
 const { clusters } = cloudNativePgKinds;
 const { group } = clusters;

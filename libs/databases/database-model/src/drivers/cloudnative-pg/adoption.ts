@@ -1,11 +1,11 @@
 /** Reads a Cluster of CloudNativePG for its adoption. */
 
-import type { ClusterObject } from '../spec/types.ts';
-import { findArchivingProblem } from './cloudnative-pg-archive.ts';
-import { findArchive, findSchedules, pluginName, toFiveFields } from './cloudnative-pg-backups.ts';
-import { findRoleProblem } from './cloudnative-pg-login.ts';
-import type { AdoptionDriver } from './driver.ts';
-import { asString, field, listField } from './fields.ts';
+import type { ClusterObject } from '../../spec/types.ts';
+import type { AdoptionDriver } from '../driver.ts';
+import { asString, field, listField } from '../fields.ts';
+import { findArchivingProblem } from './archive.ts';
+import { findArchive, findSchedules, pluginName, toFiveFields } from './backups.ts';
+import { findRoleProblem } from './login.ts';
 
 /** The operator adds these parameters to every Cluster, and adds them again if they are removed. */
 const defaultParameters: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { defaultSpec } from '../spec/types.ts';
-import { cloudNativePgKinds } from './cloudnative-pg-backups.ts';
-import { cloudNativePgExtensions } from './cloudnative-pg-extensions.ts';
+import { defaultSpec } from '../../spec/types.ts';
+import { cloudNativePgKinds } from './backups.ts';
+import { cloudNativePgExtensions } from './extensions.ts';
 
 const { make, read } = cloudNativePgExtensions;
 const spec = { ...defaultSpec, extensions: ['vector'] };

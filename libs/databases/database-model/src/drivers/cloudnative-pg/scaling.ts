@@ -2,14 +2,14 @@
  * The replicas of a Cluster, and their synchronous replication.
  * See docs/design-decisions/0096-synchronous-replication.md.
  */
-import type { PatchOperation } from '../cluster/writes.ts';
-import { defaultsAnnotation } from '../spec/names.ts';
-import { isCreation, type SpecChange } from '../spec/operations.ts';
-import { listUnsafeParameters, synchronousReplicasMin } from '../spec/synchronous.ts';
-import type { ClusterObject, DatabaseSpec, ObjectKind } from '../spec/types.ts';
-import type { Change, ChangeInput, ChangeProgress, LiveState } from './driver.ts';
-import { field, listField } from './fields.ts';
-import { toObjectKind } from './manifests.ts';
+import type { PatchOperation } from '../../cluster/writes.ts';
+import { defaultsAnnotation } from '../../spec/names.ts';
+import { isCreation, type SpecChange } from '../../spec/operations.ts';
+import { listUnsafeParameters, synchronousReplicasMin } from '../../spec/synchronous.ts';
+import type { ClusterObject, DatabaseSpec, ObjectKind } from '../../spec/types.ts';
+import type { Change, ChangeInput, ChangeProgress, LiveState } from '../driver.ts';
+import { field, listField } from '../fields.ts';
+import { toObjectKind } from '../manifests.ts';
 
 /** Without `failoverQuorum`, the operator can promote the standby that lacks the last commits. */
 export const synchronousSettings = {
