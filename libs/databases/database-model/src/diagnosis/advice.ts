@@ -2,7 +2,7 @@
 import { type NextStep, shortName } from '@windlass/base';
 import { showEvents } from '@windlass/diagnosis';
 import type { OperationCode } from '../operations/operation-codes.ts';
-import type { Database } from './types.ts';
+import type { Database } from '../operations/records.ts';
 
 /** Sentences for the user, and the steps that carry them out. */
 export type Advice = { readonly text: string; readonly next: readonly NextStep[] };

@@ -1,11 +1,12 @@
 /** Findings about a database that has no backups, or can't write them. */
 
 import { type Finding, formatSince, runbook } from '@windlass/diagnosis';
+import type { Database } from '../operations/records.ts';
 import { operationRules } from '../operations/types/index.ts';
 import { Operator } from '../spec/index.ts';
 import { type Advice, steps } from './advice.ts';
 import { canSuggest, canSuggestBackup } from './can-suggest.ts';
-import type { Database, DatabaseFacts } from './types.ts';
+import type { DatabaseFacts } from './types.ts';
 
 /** The first uploads of a new pod can fail for a few seconds. */
 export const archivingGraceMs = 20_000;

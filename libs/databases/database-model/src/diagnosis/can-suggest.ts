@@ -1,10 +1,11 @@
 /** A diagnosis only suggests an operation that the API accepts, and that isn't bound to fail. */
 
 import { canonicalJson } from '@windlass/base';
+import type { Operation } from '../operations/records.ts';
 import { backupDependencies } from '../operations/types/dependencies.ts';
 import { operationRules } from '../operations/types/index.ts';
 import { type OperationType, Operator } from '../spec/index.ts';
-import type { DatabaseFacts, Operation } from './types.ts';
+import type { DatabaseFacts } from './types.ts';
 
 /** Not while one is open, or after one has failed: the finding about that one has the next steps. */
 export function canSuggest(type: OperationType, { operations, accepts }: DatabaseFacts): boolean {

@@ -1,6 +1,6 @@
 /** Describes an operation on a database for users. */
 import type { ChangeSummary } from '@windlass/diagnosis';
-import type { Operation } from './types.ts';
+import type { Operation } from '../operations/records.ts';
 
 /** Such as `resize (cpu 4)`, or `restart`. */
 export function describeOperation(

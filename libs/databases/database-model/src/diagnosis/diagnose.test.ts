@@ -4,12 +4,13 @@ import { expect, it } from 'vitest';
 import { findConflict } from '../operations/find-conflict.ts';
 import { isOperationCode, operationCodes } from '../operations/operation-codes.ts';
 import { stopDependents } from '../operations/queue.ts';
+import type { Database, Operation } from '../operations/records.ts';
 import { addStops, defaultSpec } from '../spec/index.ts';
 import { read, toUsage, unread } from '../usage/readings.test-support.ts';
 import { suggestAfter } from './advice.ts';
 import { describeLastRestore, diagnoseDatabase } from './diagnose.ts';
 import { ago, nowMs, operation, toDatabase } from './facts.test-support.ts';
-import type { Database, DatabaseFacts, Operation } from './types.ts';
+import type { DatabaseFacts } from './types.ts';
 import { addUsage } from './usage-findings.ts';
 
 function diagnose(

@@ -24,6 +24,7 @@ import {
 import { describeSchedule, namespaceDeletedReason } from '@windlass/kube-model';
 import { repairsPerHourMax } from '../drift/index.ts';
 import { adviseWhileRunning } from '../operations/explain-wait.ts';
+import { type Database, type Operation } from '../operations/records.ts';
 import {
   backupGraceMs,
   countMissedBackups,
@@ -45,7 +46,7 @@ import { describeOperation, summarizeOperation } from './describe-operation.ts';
 import { checkHealth, suggestEvents, suggestResume } from './health-finding.ts';
 import { checkReplication } from './replication-finding.ts';
 import { checkRestore, checkRestoreOverdue, toCopyFinding } from './restore-findings.ts';
-import { type Context, type Database, type DatabaseFacts, type Operation } from './types.ts';
+import { type Context, type DatabaseFacts } from './types.ts';
 import { checkConnections, checkDiskFilling } from './usage-findings.ts';
 
 const hourMs = 3_600_000;

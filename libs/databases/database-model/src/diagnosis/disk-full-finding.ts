@@ -2,9 +2,10 @@
 
 import { type Finding, runbook } from '@windlass/diagnosis';
 import { isDiskFull, walVolumeFullReason } from '../drivers/full-disk.ts';
+import type { Database } from '../operations/records.ts';
 import { storageBytes } from '../spec/operations.ts';
 import { type Advice, toAdvice } from './advice.ts';
-import type { Context, Database } from './types.ts';
+import type { Context } from './types.ts';
 
 const gibibyte = 2 ** 30;
 /** Some providers only allow the next expansion hours later, so a small step is risky. */

@@ -1,5 +1,5 @@
+import type { Database, Operation } from '../operations/records.ts';
 import { defaultSpec } from '../spec/index.ts';
-import type { Database, Operation } from './types.ts';
 
 export const nowMs = Date.parse('2026-12-26T03:12:00Z');
 export const ago = (minutes: number) => new Date(nowMs - minutes * 60_000);

@@ -14,12 +14,13 @@ import {
 } from '@windlass/diagnosis';
 import { isNodeReason, namespaceDeletedReason } from '@windlass/kube-model';
 import { noQuorumReason, noStandbyReason, unschedulableReason } from '../drivers/instances.ts';
+import type { Database, Operation } from '../operations/records.ts';
 import { isCreation } from '../spec/index.ts';
 import { adviseCreateAgain, adviseRecreate, steps } from './advice.ts';
 import { canSuggest } from './can-suggest.ts';
 import { describeOperation } from './describe-operation.ts';
 import { checkDiskFull } from './disk-full-finding.ts';
-import type { Context, Database, Operation } from './types.ts';
+import type { Context } from './types.ts';
 import { explainDiskUsage } from './usage-findings.ts';
 
 /** Every database has this finding. Its severity is `none` if the health is no problem. */

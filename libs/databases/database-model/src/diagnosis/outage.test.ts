@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { walVolumeFullReason } from '../drivers/full-disk.ts';
+import type { Database, Operation } from '../operations/records.ts';
 import { read, toUsage, unread } from '../usage/readings.test-support.ts';
 import { ago, nowMs, operation, toDatabase } from './facts.test-support.ts';
 import { type Downtime, findLockWaits, findOutage } from './outage.ts';
-import type { Database, Operation } from './types.ts';
 
 const down = { health: 'unhealthy', downSince: ago(3) } as const;
 const running = (type: Operation['type'], fields: Partial<Operation> = {}) =>

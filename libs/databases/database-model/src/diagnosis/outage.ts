@@ -3,10 +3,10 @@ import { formatAge, shortenUserName } from '@windlass/base';
 import { formatSince, type LockWaits, type Outage } from '@windlass/diagnosis';
 import { isDiskFull } from '../drivers/full-disk.ts';
 import { noStandbyReason } from '../drivers/instances.ts';
+import type { Database, Operation } from '../operations/records.ts';
 import { operationRules } from '../operations/types/index.ts';
 import { isCreation, type OperationType } from '../spec/index.ts';
 import { getCurrentUsage } from '../usage/current-usage.ts';
-import type { Database, Operation } from './types.ts';
 
 /** The last time that it was unhealthy, halted, missing or deleted. */
 export type Downtime = {

@@ -1,10 +1,11 @@
 /** Findings about restores that have failed, or haven't been proven for too long. */
 import { formatCount } from '@windlass/base';
 import { type Finding, formatSince, runbook } from '@windlass/diagnosis';
+import type { Database } from '../operations/records.ts';
 import { describeCopy, hasDeclinedBackups } from '../spec/index.ts';
 import { steps } from './advice.ts';
 import { canSuggestBackup } from './can-suggest.ts';
-import type { Context, Database } from './types.ts';
+import type { Context } from './types.ts';
 
 const dayMs = 86_400_000;
 /** One missed test may have a transient cause, such as a full quota. */

@@ -2,6 +2,7 @@
 import { formatBytes } from '@windlass/base';
 import { type Diagnosis, type Finding, formatSince, runbook } from '@windlass/diagnosis';
 import { isDiskFull } from '../drivers/full-disk.ts';
+import type { Database } from '../operations/records.ts';
 import {
   findLastDisk,
   getCurrentUsage,
@@ -11,7 +12,7 @@ import {
 import { describeConnections, describeDisk } from '../usage/describe-usage.ts';
 import type { DiskUsage, InactiveSlot } from '../usage/types.ts';
 import { adviseGrow } from './disk-full-finding.ts';
-import type { Context, Database } from './types.ts';
+import type { Context } from './types.ts';
 
 /** A slot or the archive is only named as a cause if it retains this fraction of the volume. */
 const causeFractionMin = 0.1;

@@ -4,13 +4,14 @@
  * keeps its place and the status `queued`, with the step `progressing`. In its turn, the store sets
  * the step to `starting` again, and the `grow` changes the resource.
  */
-import type { Database } from '../diagnosis/types.ts';
+
 import { diskFullReason } from '../drivers/full-disk.ts';
 import { getDriver } from '../drivers/registry.ts';
 import type { OperationType } from '../spec/operations.ts';
 import { isDiskFilling } from '../usage/current-usage.ts';
 import { FinalStatus } from './next-step.ts';
 import { hasStarted, isStuck, type QueueEntry, type Settlement } from './queue.ts';
+import type { Database } from './records.ts';
 import { operationRules } from './types/index.ts';
 
 type Typed = { readonly type: OperationType };

@@ -9,7 +9,6 @@ import {
   steps,
   toAdvice,
 } from '../diagnosis/advice.ts';
-import type { Database } from '../diagnosis/types.ts';
 import { isDiskFull } from '../drivers/full-disk.ts';
 import { OperationType } from '../spec/operations.ts';
 import { findEarlyStart } from './early-start.ts';
@@ -21,6 +20,7 @@ import {
   isStuck,
   type QueueEntry,
 } from './queue.ts';
+import type { Database } from './records.ts';
 import { operationRules } from './types/index.ts';
 
 /** What the user can do if this unsettled operation doesn't finish. */

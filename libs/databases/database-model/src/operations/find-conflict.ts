@@ -1,8 +1,8 @@
 /** Whether the state of a database allows an operation. */
 import { type Advice, toAdvice } from '../diagnosis/advice.ts';
-import type { Database } from '../diagnosis/types.ts';
 import type { OperationType } from '../spec/operations.ts';
 import { describeCopy } from '../spec/restore-tests.ts';
+import type { Database } from './records.ts';
 import { operationRules } from './types/index.ts';
 
 /**

@@ -4,11 +4,12 @@
  *
  * A queue is the list of a database's unsettled operations: the one that has started, then the oldest.
  */
-import type { Operation } from '../diagnosis/types.ts';
+
 import { isCreation, OperationType } from '../spec/operations.ts';
 import type { DatabaseSpec } from '../spec/types.ts';
 import { cancelledBeforeStart, FinalStatus, type Interruption } from './next-step.ts';
 import type { OperationCode, OperationParameters } from './operation-codes.ts';
+import type { Operation } from './records.ts';
 import { operationRules } from './types/index.ts';
 
 export type QueueEntry = Omit<

@@ -4,8 +4,8 @@
  */
 import { fail, ok, type Result } from '@windlass/base';
 import { attempt, type Cluster } from '../cluster/snapshot.ts';
-import type { Database } from '../diagnosis/types.ts';
 import { type Driver, describeMissingOperator, findDrivers, getDriver } from '../drivers/index.ts';
+import type { Database } from '../operations/records.ts';
 import { type DatabaseSpec, findNewestVersion } from '../spec/index.ts';
 
 type Choice = Result<{ readonly driver: Driver; readonly spec: DatabaseSpec }, string>;

@@ -1,9 +1,9 @@
 /** The result of planning one check of a database. The worker's execute-plan.ts carries it out. */
 import type { ClusterWrite } from '../cluster/writes.ts';
-import type { Database } from '../diagnosis/types.ts';
 import type { Step } from '../operations/next-step.ts';
 import type { OperationMark } from '../operations/operation-mark.ts';
 import type { Settlement } from '../operations/queue.ts';
+import type { Database } from '../operations/records.ts';
 import type { ArchiveMark, DatabaseSpec, Operator, Reading, SpecChange } from '../spec/index.ts';
 
 /** Invariant: a worker may crash after any write. The next check plans the rest from what it reads. */

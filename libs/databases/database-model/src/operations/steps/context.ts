@@ -1,7 +1,6 @@
 /** What the planner, and each step of an operation, decide from. */
 import type { QuotaAmounts } from '@windlass/kube-model';
 import type { Cluster } from '../../cluster/snapshot.ts';
-import type { Database, Operation } from '../../diagnosis/types.ts';
 import type { DriftPolicy } from '../../drift/policy.ts';
 import type { ChangeInput, Driver, SecretReference, Selectors } from '../../drivers/driver.ts';
 import type {
@@ -12,6 +11,7 @@ import type {
   SpecChange,
 } from '../../spec/index.ts';
 import type { Step } from '../next-step.ts';
+import type { Database, Operation } from '../records.ts';
 
 /** The fields that the planner needs. The store's records add more. */
 export type LeasedDatabase = Database & {

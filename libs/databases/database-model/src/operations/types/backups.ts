@@ -1,7 +1,7 @@
 /** The operations that take a backup, and that change the schedule of backups. */
 import { type Advice, advise, steps, toAdvice } from '../../diagnosis/advice.ts';
-import type { Database } from '../../diagnosis/types.ts';
 import { getDriver } from '../../drivers/registry.ts';
+import type { Database } from '../records.ts';
 import type { Completion } from '../steps/action.ts';
 import type { OperationContext } from '../steps/context.ts';
 import { backupBeforeArchiveEnds, creation, firstSchedule, resumption } from './dependencies.ts';

@@ -3,8 +3,8 @@
 import { secrets } from '../../cluster/kinds.ts';
 import { toDeletion } from '../../cluster/writes.ts';
 import { type Advice, adviseMissingLogin } from '../../diagnosis/advice.ts';
-import type { Database } from '../../diagnosis/types.ts';
 import type { Problem } from '../operation-codes.ts';
+import type { Database } from '../records.ts';
 import { type Completion, toProgressing } from '../steps/action.ts';
 import { toProblem } from '../steps/checks.ts';
 import type { OperationContext } from '../steps/context.ts';

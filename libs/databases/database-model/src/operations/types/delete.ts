@@ -3,9 +3,9 @@
 import { listIfServed } from '../../cluster/snapshot.ts';
 import { toDeletion } from '../../cluster/writes.ts';
 import { type Advice, advise, steps, toAdvice } from '../../diagnosis/advice.ts';
-import type { Database } from '../../diagnosis/types.ts';
 import { canKeepData } from '../../drivers/registry.ts';
 import type { Problem } from '../operation-codes.ts';
+import type { Database } from '../records.ts';
 import { type Action, type Completion, toProgressing } from '../steps/action.ts';
 import { describeKeptBackups } from '../steps/backups.ts';
 import type { OperationContext } from '../steps/context.ts';

@@ -5,9 +5,9 @@
 import { ok, type Result } from '@windlass/base';
 import type { ClusterWrite } from '../../cluster/writes.ts';
 import { type Advice, advise, adviseCreateAgain, prepend, steps } from '../../diagnosis/advice.ts';
-import type { Database } from '../../diagnosis/types.ts';
 import type { ArchiveMark, DatabaseSpec, SpecChange } from '../../spec/index.ts';
 import type { Step } from '../next-step.ts';
+import type { Database } from '../records.ts';
 import type { Action, Completion, Outcome } from '../steps/action.ts';
 import { type Check, checkCombination, checkSameResource } from '../steps/checks.ts';
 import type { OperationContext } from '../steps/context.ts';
