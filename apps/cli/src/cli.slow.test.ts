@@ -1,6 +1,6 @@
 /**
  * The commands against a real single pod, cluster and lock manager. Those that take files or
- * several contexts are in commands/apply.slow.test.ts.
+ * several contexts are in commands/files/apply.slow.test.ts.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

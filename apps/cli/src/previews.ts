@@ -1,4 +1,4 @@
-/** Finds a preview by its name. Read next: `withPreview` in session.ts, and commands/preview.ts. */
+/** Finds a preview by its name. Read next: `withPreview` in session.ts, and commands/previews/preview.ts. */
 import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
 import { formatNames, required } from '@windlass/base';
 import { Failure } from './failure.ts';

@@ -8,9 +8,9 @@ import { findWorstCode } from '../exit-codes.ts';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { commandLine } from '../text/next-steps.ts';
-import { findRevision } from './find-revision.ts';
+import { findRevision } from './deployments/find-revision.ts';
+import { finish } from './deployments/rollout.ts';
 import { withId } from './names.ts';
-import { finish } from './rollout.ts';
 import type { WaitOptions } from './wait.ts';
 
 type Restart = Schemas['ChangedSecret']['deployments'][number];

@@ -7,8 +7,8 @@ import { secretBytesMax, secretKeyForm, secretKeyPattern } from '@windlass/kube-
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { secrets } from '../text/columns.ts';
-import { toListView } from './get.ts';
 import { formatFile, readBytes, readText } from './input.ts';
+import { toListView } from './inspect/get.ts';
 import { awaitRestarts } from './restarts.ts';
 import { assertRole } from './roles.ts';
 import { confirm, type WaitOptions } from './wait.ts';

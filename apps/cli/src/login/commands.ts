@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { bodyOf, UNEXPECTED_ANSWER } from '@windlass/api-client';
 import { decodeText } from '@windlass/base';
 import { isMap, isSeq, parseDocument } from 'yaml';
-import { whoami } from '../commands/status.ts';
+import { whoami } from '../commands/inspect/status.ts';
 import {
   type Context,
   getConfigPath,

@@ -1,11 +1,11 @@
 /** `windlass exec` and `windlass port-forward`. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { ExecOptions } from '../commands/exec.ts';
-import type { Ports } from '../commands/tunnel.ts';
+import type { ExecOptions } from '../commands/pods/exec.ts';
+import type { Ports } from '../commands/pods/tunnel.ts';
 import { define, parseCount, type Run } from './define.ts';
 
-const commands = () => import('../commands/exec.ts');
-const tunnels = () => import('../commands/tunnel.ts');
+const commands = () => import('../commands/pods/exec.ts');
+const tunnels = () => import('../commands/pods/tunnel.ts');
 const POD = 'pod to use (default: the newest ready one)';
 
 export function parsePort(text: string): number {

@@ -1,19 +1,19 @@
 /** `windlass db`. The options have the names of the API's fields. */
 import type { Schemas } from '@windlass/api-client';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { AdoptOptions, RetryOptions } from '../commands/databases.ts';
-import type { DeleteOptions } from '../commands/deployments.ts';
-import type { RestoreFields } from '../commands/restore.ts';
-import type { LoginOptions, ShellOptions } from '../commands/shell.ts';
+import type { AdoptOptions, RetryOptions } from '../commands/databases/databases.ts';
+import type { RestoreFields } from '../commands/databases/restore.ts';
+import type { LoginOptions, ShellOptions } from '../commands/databases/shell.ts';
+import type { DeleteOptions } from '../commands/deployments/deployments.ts';
 import type { WaitOptions } from '../commands/wait.ts';
 import type { CommonOptions } from '../io.ts';
 import { parsePort } from './access.ts';
 import { define, defineChange, parseCount, parseDuration, type Run } from './define.ts';
 
-const load = () => import('../commands/databases.ts');
-const restores = () => import('../commands/restore.ts');
-const restoreTests = () => import('../commands/verify.ts');
-const shell = () => import('../commands/shell.ts');
+const load = () => import('../commands/databases/databases.ts');
+const restores = () => import('../commands/databases/restore.ts');
+const restoreTests = () => import('../commands/databases/verify.ts');
+const shell = () => import('../commands/databases/shell.ts');
 
 const fields = {
   version: () => new Option('--version <version>', 'engine version; see `get engines`'),

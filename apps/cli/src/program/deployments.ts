@@ -1,12 +1,16 @@
 /** The commands for deployments, files and dead letters. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { ApplyOptions } from '../commands/apply.ts';
-import type { AdoptOptions, DeleteOptions, DeployOptions } from '../commands/deployments.ts';
-import type { FileOptions } from '../commands/files.ts';
-import type { PromoteOptions, Source } from '../commands/promote.ts';
-import type { RollbackOptions } from '../commands/rollback.ts';
-import type { RunOptions } from '../commands/run.ts';
-import type { TakeoverOptions } from '../commands/takeover.ts';
+import type {
+  AdoptOptions,
+  DeleteOptions,
+  DeployOptions,
+} from '../commands/deployments/deployments.ts';
+import type { PromoteOptions, Source } from '../commands/deployments/promote.ts';
+import type { RollbackOptions } from '../commands/deployments/rollback.ts';
+import type { TakeoverOptions } from '../commands/deployments/takeover.ts';
+import type { ApplyOptions } from '../commands/files/apply.ts';
+import type { FileOptions } from '../commands/files/files.ts';
+import type { RunOptions } from '../commands/pods/run.ts';
 import type { WaitOptions } from '../commands/wait.ts';
 import type { Session } from '../session.ts';
 import type { Document } from '../text/documents.ts';
@@ -20,15 +24,15 @@ import {
   riskOption,
 } from './define.ts';
 
-const load = () => import('../commands/deployments.ts');
-const files = () => import('../commands/files.ts');
-const applying = () => import('../commands/apply.ts');
-const promote = () => import('../commands/promote.ts');
-const rollback = () => import('../commands/rollback.ts');
-const exporting = () => import('../commands/export.ts');
-const deleting = () => import('../commands/delete.ts');
-const running = () => import('../commands/run.ts');
-const takeover = () => import('../commands/takeover.ts');
+const load = () => import('../commands/deployments/deployments.ts');
+const files = () => import('../commands/files/files.ts');
+const applying = () => import('../commands/files/apply.ts');
+const promote = () => import('../commands/deployments/promote.ts');
+const rollback = () => import('../commands/deployments/rollback.ts');
+const exporting = () => import('../commands/inspect/export.ts');
+const deleting = () => import('../commands/files/delete.ts');
+const running = () => import('../commands/pods/run.ts');
+const takeover = () => import('../commands/deployments/takeover.ts');
 
 const DRY_RUN = 'show what would change, without applying it';
 

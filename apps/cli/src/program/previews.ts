@@ -1,12 +1,12 @@
 /** Defines `windlass preview`. */
 import { type Command, InvalidArgumentError } from 'commander';
-import type { PoolOptions, UpOptions } from '../commands/preview.ts';
+import type { PoolOptions, UpOptions } from '../commands/previews/preview.ts';
 import type { CommonOptions } from '../io.ts';
 import type { Restores } from '../text/preview-documents.ts';
 import { append, define, defineChange, type Run, riskOption } from './define.ts';
 import { withFileOptions } from './deployments.ts';
 
-const load = () => import('../commands/preview.ts');
+const load = () => import('../commands/previews/preview.ts');
 const POOL = 'pool of namespaces; only needed if you have several';
 
 function parseRestore(text: string, before: Restores | undefined): Restores {

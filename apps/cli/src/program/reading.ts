@@ -1,13 +1,13 @@
 /** The read-only commands. */
 import { type Command, Option } from 'commander';
-import type { GetOptions } from '../commands/get.ts';
-import type { LogsOptions } from '../commands/logs.ts';
+import type { GetOptions } from '../commands/inspect/get.ts';
+import type { LogsOptions } from '../commands/pods/logs.ts';
 import { define, parseCount, parseDuration, parseLimit, type Run, scopeOption } from './define.ts';
 import { findUsageError, type KindName, kinds, parseKind } from './kinds.ts';
 
-const status = () => import('../commands/status.ts');
-const get = () => import('../commands/get.ts');
-const logs = () => import('../commands/logs.ts');
+const status = () => import('../commands/inspect/status.ts');
+const get = () => import('../commands/inspect/get.ts');
+const logs = () => import('../commands/pods/logs.ts');
 
 const WATCH = 'watch for changes';
 
