@@ -28,7 +28,8 @@ import {
 import type { KubeClient } from '@windlass/kube';
 import { type Health, type Lifetime, startLoops } from '@windlass/lifecycle';
 import type { Bus } from '@windlass/nats';
-import type { Journal, PreviewStore, RecoveryStore, TeamStore } from '@windlass/postgres';
+import type { RecoveryStore } from '@windlass/postgres';
+import type { Journal, PreviewStore, TeamStore } from '@windlass/team-store';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance } from 'fastify';
 import { createRelay } from './access/relay.ts';

@@ -5,18 +5,20 @@ import { connectKube, type KubeClient, KubeconfigError, toKubeconfigSource } fro
 import { type AppContext, createHealth, type Health } from '@windlass/lifecycle';
 import {
   connectPostgres,
-  createJournal,
-  createPreviewStore,
   createRecoveryStore,
-  createTeamStore,
-  type Journal,
   type Postgres,
-  type PreviewStore,
   type RecoveryStore,
   readInstallation,
-  type TeamStore,
   toPostgresOptions,
 } from '@windlass/postgres';
+import {
+  createJournal,
+  createPreviewStore,
+  createTeamStore,
+  type Journal,
+  type PreviewStore,
+  type TeamStore,
+} from '@windlass/team-store';
 import type { ApiSettings } from './config.ts';
 
 type ApiStores = DeploymentStores & {

@@ -44,7 +44,7 @@ export async function generateOpenapiDocument(): Promise<OpenapiDocument> {
 }
 
 export const routeRolesFile = new URL(
-  '../../../libs/shared/base/src/gen/route-roles.ts',
+  '../../../libs/teams/team-model/src/gen/route-roles.ts',
   import.meta.url,
 );
 

@@ -5,7 +5,7 @@ import swagger from '@fastify/swagger';
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import { guidePaths } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import type { Journal } from '@windlass/postgres';
+import type { Journal } from '@windlass/team-store';
 import type { FastifyInstance, FastifyRequest, FastifySchema } from 'fastify';
 import type { Relay } from './access/relay.ts';
 import { accessRoutes } from './access/routes.ts';

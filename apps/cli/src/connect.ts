@@ -7,8 +7,8 @@ import {
   createApiClient,
   UNEXPECTED_ANSWER,
 } from '@windlass/api-client';
-import { parseUserId } from '@windlass/base';
 import { isSecureUrl } from '@windlass/proxy';
+import { parseUserId } from '@windlass/team-model';
 import type { Target } from './config.ts';
 import { Failure } from './failure.ts';
 import type { Io } from './io.ts';

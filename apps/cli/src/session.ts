@@ -1,6 +1,6 @@
 /** What every command gets. This module, and all that it imports, is loaded when a command runs. */
 import type { Schemas } from '@windlass/api-client';
-import { shortName } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { chooseNamespace, readTarget } from './config.ts';
 import { type Api, connect, requireConfirmation } from './connect.ts';
 import { type Advice, Failure, toFailure } from './failure.ts';

@@ -6,13 +6,8 @@ import { serveProbes } from '@windlass/http';
 import { connectKube, toKubeconfigSource } from '@windlass/kube';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
 import { connectAppToNats, ensureStreams, workerStreams } from '@windlass/nats';
-import {
-  connectPostgres,
-  createPreviewStore,
-  createRecoveryStore,
-  createTeamStore,
-  toPostgresOptions,
-} from '@windlass/postgres';
+import { connectPostgres, createRecoveryStore, toPostgresOptions } from '@windlass/postgres';
+import { createPreviewStore, createTeamStore } from '@windlass/team-store';
 import { startWorker } from './app.ts';
 import { settings as definition, type WorkerSettings } from './config.ts';
 

@@ -4,7 +4,7 @@
  */
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { installOperator } from './cloudnative-pg/driver.ts';
+import { installOperator } from './cloudnative-pg.ts';
 import { apply, kubectl } from './cluster.ts';
 import { installApps, installTables, runDocumented } from './install.ts';
 import { listSchedulableNodes } from './node-faults.ts';

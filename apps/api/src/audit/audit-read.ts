@@ -1,5 +1,5 @@
 /** Records reads of sensitive data in the audit trail, such as logs and passwords. */
-import type { Journal } from '@windlass/postgres';
+import type { Journal } from '@windlass/team-store';
 import type { FastifyRequest } from 'fastify';
 import { toActor } from '../common/http/caller.ts';
 

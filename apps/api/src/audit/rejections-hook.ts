@@ -1,7 +1,8 @@
 /** Turns a rejected request into an entry for the audit trail. Read next: rejections.ts. */
-import { shortName } from '@windlass/base';
+
 import { getErrorCode } from '@windlass/errors';
-import type { AuditedResource } from '@windlass/postgres';
+import { shortName } from '@windlass/team-model';
+import type { AuditedResource } from '@windlass/team-store';
 import type { FastifyContextConfig, FastifyInstance, FastifyRequest } from 'fastify';
 import type { Caller } from '../common/http/caller.ts';
 import type { Target } from '../common/http/target.ts';

@@ -1,4 +1,4 @@
-import type { NewAuditEntry } from '@windlass/postgres';
+import type { NewAuditEntry } from '@windlass/team-store';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
 import { testCaller } from '../testing/teams.ts';

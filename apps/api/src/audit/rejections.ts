@@ -9,7 +9,7 @@
  */
 
 import type { ErrorCode } from '@windlass/errors';
-import type { AuditedResource, Journal, NewAuditEntry } from '@windlass/postgres';
+import type { AuditedResource, Journal, NewAuditEntry } from '@windlass/team-store';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { type Caller, toActor } from '../common/http/caller.ts';
 import { createRateCheck, outsidersMax, perUserMax } from './rate-check.ts';

@@ -1,13 +1,8 @@
 /** GET /api/v1/audit */
-import { isUuid, qualifyName, shortName } from '@windlass/base';
+import { isUuid } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import {
-  type AuditedResource,
-  type AuditRecord,
-  isInScope,
-  type Journal,
-  type Scope,
-} from '@windlass/postgres';
+import { isInScope, qualifyName, type Scope, shortName } from '@windlass/team-model';
+import { type AuditedResource, type AuditRecord, type Journal } from '@windlass/team-store';
 import { type Static, Type } from 'typebox';
 import type { ApiServer } from '../common/http/api-server.ts';
 import {

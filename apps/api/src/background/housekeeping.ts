@@ -7,7 +7,7 @@ import type {
   StatusStore,
 } from '@windlass/deployment-store';
 import type { Loop, Round } from '@windlass/lifecycle';
-import type { Journal, PreviewStore } from '@windlass/postgres';
+import type { Journal, PreviewStore } from '@windlass/team-store';
 import type { Log, Metrics } from '@windlass/telemetry';
 
 /** Short, so that an alert on the lag fires within seconds. */

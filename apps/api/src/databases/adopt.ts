@@ -1,6 +1,6 @@
 /** Adopts a resource that already runs: its current state becomes the spec of a new database. */
 
-import { citeGuide, parseUserId, shortName } from '@windlass/base';
+import { citeGuide } from '@windlass/base';
 import {
   type ClusterObject,
   checkChange,
@@ -15,6 +15,7 @@ import { findManagingTool, toolTitles } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
 import { toUserLabel } from '@windlass/kube';
 import { isManaged, labelNames } from '@windlass/kube-model';
+import { parseUserId, shortName } from '@windlass/team-model';
 import { clusterDeadlineMs, orUnserved, requireKube } from '../common/cluster/connection.ts';
 import type { Caller } from '../common/http/caller.ts';
 import { type Command, toWriteContext } from '../common/use-cases/command.ts';

@@ -1,5 +1,5 @@
 /** Backup schedules, and the backups that a new database can be restored from. */
-import { shortName } from '@windlass/base';
+
 import {
   type Backup,
   type BackupDriver,
@@ -11,6 +11,7 @@ import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import { isUnsafeName, type KubeClient } from '@windlass/kube';
 import type { KubeObject } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { clusterDeadlineMs, orNull, orUnserved } from '../common/cluster/connection.ts';
 
 /** @throws WindlassError if the database's operator isn't known yet */

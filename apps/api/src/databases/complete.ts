@@ -1,5 +1,6 @@
 /** The last step of a use case: after a change or a read, waits if the client has set `wait`. */
-import { type NextStep, required } from '@windlass/base';
+
+import { required } from '@windlass/base';
 import { explainWait } from '@windlass/database-model';
 import type {
   CreateDatabaseOutcome,
@@ -8,6 +9,7 @@ import type {
   DatabaseStore,
   OperationOutcome,
 } from '@windlass/database-store';
+import { type NextStep } from '@windlass/diagnosis';
 import { type Caller, getCurrentScope, toScope } from '../common/http/caller.ts';
 import type { Command } from '../common/use-cases/command.ts';
 import { accessLost } from '../common/use-cases/errors.ts';

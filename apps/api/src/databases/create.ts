@@ -1,7 +1,6 @@
 /** Completes and checks the spec of a new database. */
 
 import { randomInt } from 'node:crypto';
-import { shortName } from '@windlass/base';
 import {
   addStops,
   checkDatabaseVersion,
@@ -24,6 +23,7 @@ import {
 import { advise } from '@windlass/database-model/diagnosis';
 import { type NewDatabase } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
+import { shortName } from '@windlass/team-model';
 import { type Caller } from '../common/http/caller.ts';
 import { chooseNamespace } from '../common/use-cases/names.ts';
 import { buildNamespaceContext } from '../tenancy/authorization/namespaces.ts';

@@ -2,7 +2,8 @@
 import type { DatabaseRecord, DatabaseStore, OperationContext } from '@windlass/database-store';
 import type { RequestStore, SecretUserStore } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
-import type { Journal, RecoveryStore } from '@windlass/postgres';
+import type { RecoveryStore } from '@windlass/postgres';
+import type { Journal } from '@windlass/team-store';
 import type { Slots } from '../common/http/slots.ts';
 import type { WaitSlots } from '../common/use-cases/wait-slots.ts';
 import type { GraphReader } from '../graphs/reader.ts';

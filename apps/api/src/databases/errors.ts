@@ -1,6 +1,6 @@
 /** The errors that the use cases of databases throw. */
 
-import { fail, formatIdentifier, ok, type Result, shortName, unreachable } from '@windlass/base';
+import { fail, ok, type Result, unreachable } from '@windlass/base';
 import {
   type Advice,
   adviseCreateAgain,
@@ -15,6 +15,7 @@ import {
   type PutDatabaseOutcome,
 } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
+import { formatIdentifier, shortName } from '@windlass/team-model';
 import { payloadMismatch, toQuotaError } from '../common/use-cases/errors.ts';
 
 type Rejection = Exclude<PutDatabaseOutcome, AcceptedPut>;

@@ -1,5 +1,5 @@
 /** What the endpoints of deployments need to know about databases. app.ts connects the two. */
-import { qualifyName } from '@windlass/base';
+
 import {
   archiveDelayMs,
   findForeignDriver,
@@ -12,7 +12,9 @@ import type { DatabaseRecord, DatabaseStore } from '@windlass/database-store';
 import type { RestoreOptions } from '@windlass/deployment-model/diagnosis';
 import { type LockWaits, type Outage, problemThresholds } from '@windlass/diagnosis';
 import type { KubeClient } from '@windlass/kube';
-import type { Scope, Transaction } from '@windlass/postgres';
+import type { Transaction } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
+import { qualifyName } from '@windlass/team-model';
 import { readDetail } from '../common/use-cases/reports.ts';
 import { readBackups } from './backups.ts';
 import { type DatabaseSummary, summarizeDatabase } from './schemas/database.ts';

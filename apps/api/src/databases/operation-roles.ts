@@ -1,6 +1,7 @@
 /** The further roles of the routes for operations. `databaseOperationRoles` has one for each type. */
-import { databaseOperationRoles } from '@windlass/base';
+
 import { isDeletion, type OperationType, operationRules } from '@windlass/database-model';
+import { databaseOperationRoles } from '@windlass/team-model';
 import { type Caller, toReadScope } from '../common/http/caller.ts';
 import type { FurtherRole } from '../tenancy/authorization/declaration.ts';
 import type { DatabaseDeps } from './dependencies.ts';

@@ -1,10 +1,11 @@
 /** Checks for requests that use the read-only login, or turn it off. */
 
-import { formatNames, shortName } from '@windlass/base';
+import { formatNames } from '@windlass/base';
 import { findReadOnlySecrets, type LoginSecrets, type SpecChange } from '@windlass/database-model';
 import { adviseMissingLogin } from '@windlass/database-model/diagnosis';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
+import { shortName } from '@windlass/team-model';
 import type { DatabaseDeps } from './dependencies.ts';
 import { toConflict } from './errors.ts';
 import { requireNoCopy } from './find.ts';

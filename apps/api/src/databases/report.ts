@@ -28,7 +28,7 @@ import {
   problemThresholds,
 } from '@windlass/diagnosis';
 import type { KubeClient } from '@windlass/kube';
-import type { Scope } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
 import { readDetail, type SystemReports } from '../common/use-cases/reports.ts';
 import { findMissingForBackups } from './prerequisites.ts';
 

@@ -1,6 +1,5 @@
 /** Finds what a new database is restored from, and checks that the caller may read it. */
 
-import { shortName } from '@windlass/base';
 import {
   type Archive,
   checkDatabaseVersion,
@@ -26,6 +25,7 @@ import type { AcceptedPut, DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import { type KubeClient, logBytesMax } from '@windlass/kube';
 import type { KubeObject } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { clusterDeadlineMs, orUnserved, requireKube } from '../common/cluster/connection.ts';
 import { listPods } from '../common/cluster/pods.ts';
 import { type Caller, toReadScope, toScope } from '../common/http/caller.ts';

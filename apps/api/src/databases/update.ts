@@ -1,6 +1,5 @@
 /** Step 3 of put.ts, for a database that exists, or that was deleted with its data kept. */
 
-import { splitIdentifier } from '@windlass/base';
 import {
   applyChange,
   describeStuck,
@@ -30,6 +29,7 @@ import {
 } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
+import { splitIdentifier } from '@windlass/team-model';
 import { type Command, checkPrecondition } from '../common/use-cases/command.ts';
 import { checkPutTarget } from '../common/use-cases/names.ts';
 import {

@@ -1,6 +1,6 @@
 /** Starts a restore test. Workers finish it, and delete its copy. Read next: verify-schedule.ts. */
 
-import { formatIdentifier, type Result } from '@windlass/base';
+import { type Result } from '@windlass/base';
 import { type Backup, Operator, toCopyName } from '@windlass/database-model';
 import { type Advice, advise, prepend, steps, toAdvice } from '@windlass/database-model/diagnosis';
 import {
@@ -17,6 +17,7 @@ import {
 } from '@windlass/database-store';
 import type { WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
+import { formatIdentifier } from '@windlass/team-model';
 import { requireKube } from '../common/cluster/connection.ts';
 import type { Caller } from '../common/http/caller.ts';
 import { type Command, toWriteContext } from '../common/use-cases/command.ts';

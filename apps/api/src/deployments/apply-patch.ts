@@ -1,8 +1,9 @@
 /** Applies a PATCH to a spec, and validates the result against the schema. */
-import { fail, isObject, listNameForms, ok, type Result } from '@windlass/base';
+import { fail, isObject, ok, type Result } from '@windlass/base';
 import { applyMergePatch, type DeploymentSpec, type SpecChange } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
+import { listNameForms } from '@windlass/team-model';
 import { listSchemaProblems, type SpecValidator } from '../common/use-cases/spec-validator.ts';
 import type { PatchBody } from './schemas/request.ts';
 

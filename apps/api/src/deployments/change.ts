@@ -24,7 +24,8 @@ import {
   readRollbackFacts,
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
-import type { Scope, Transaction } from '@windlass/postgres';
+import type { Transaction } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
 import { requireKube } from '../common/cluster/connection.ts';
 import { type Caller, toReadScope } from '../common/http/caller.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';

@@ -1,8 +1,10 @@
 /** Creates a deployment: checks it, then saves its request with the first revision. */
-import { newUuid, shortName } from '@windlass/base';
+import { newUuid } from '@windlass/base';
 import { listObjectNames } from '@windlass/deployment-model';
 import type { AcceptInput, AcceptOutcome } from '@windlass/deployment-store';
-import type { Transaction, WriteContext } from '@windlass/postgres';
+import type { Transaction } from '@windlass/postgres';
+import type { WriteContext } from '@windlass/team-model';
+import { shortName } from '@windlass/team-model';
 import { type Command, toWriteContext } from '../common/use-cases/command.ts';
 import { chooseNamespace } from '../common/use-cases/names.ts';
 import { buildNamespaceContext } from '../tenancy/authorization/namespaces.ts';

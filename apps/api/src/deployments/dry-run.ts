@@ -13,7 +13,8 @@ import {
 } from '@windlass/deployment-model';
 import { listExceededQuotas, type RequestRecord } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
-import { type QuotaHolder, type Transaction, toQuotaHolder } from '@windlass/postgres';
+import { type Transaction } from '@windlass/postgres';
+import { type QuotaHolder, toQuotaHolder } from '@windlass/team-model';
 import { requireKube } from '../common/cluster/connection.ts';
 import { type Caller, toScope } from '../common/http/caller.ts';
 import { toDryRunProblems } from '../common/http/dry-run.ts';

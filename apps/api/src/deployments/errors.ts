@@ -1,6 +1,5 @@
 /** The errors that the use cases of deployments throw. */
 
-import { formatIdentifier } from '@windlass/base';
 import { type DeploymentSpec, mayBePruned, revisionsKept } from '@windlass/deployment-model';
 import type {
   AcceptOutcome,
@@ -13,6 +12,7 @@ import type {
   RequestTarget,
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
+import { formatIdentifier } from '@windlass/team-model';
 import { nameLeftOver, payloadMismatch, toQuotaError } from '../common/use-cases/errors.ts';
 
 /** What the transaction of a use case returns. */

@@ -1,5 +1,5 @@
 /** Finds the request or deployment in a path. */
-import { formatIdentifier } from '@windlass/base';
+
 import type {
   DeploymentRecord,
   RequestRecord,
@@ -7,7 +7,8 @@ import type {
   RequestTarget,
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
-import type { Scope } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
+import { formatIdentifier } from '@windlass/team-model';
 import { notFound } from './errors.ts';
 
 /** Returns the request, or throws 404 if it doesn't exist or is out of the scope. */

@@ -1,7 +1,8 @@
 /** Finds the pods, limits and markers for the graphs of a deployment. */
 import { containerName, type DeploymentSpec, objectName } from '@windlass/deployment-model';
 import type { ListedRevision, RequestRecord, RequestStore } from '@windlass/deployment-store';
-import type { PageInput, Scope } from '@windlass/postgres';
+import type { PageInput } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
 import { toDeploymentPodPattern } from '../graphs/pod-names.ts';
 import type { GraphSubject } from '../graphs/reader.ts';
 import type { Marker } from '../graphs/schemas.ts';

@@ -1,10 +1,12 @@
 /** The rules for an Ingress that depend on other namespaces. All teams share one ingress controller. */
-import { shortName } from '@windlass/base';
+
 import { type DeploymentSpec, listAddresses } from '@windlass/deployment-model';
 import { lockAndCheckHost } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
 import { findObject, isDenied, secrets } from '@windlass/kube';
-import { isInScope, readPreviewNames, type Transaction } from '@windlass/postgres';
+import { type Transaction } from '@windlass/postgres';
+import { isInScope, shortName } from '@windlass/team-model';
+import { readPreviewNames } from '@windlass/team-store';
 import { clusterFailure, lockedDeadlineMs } from '../common/cluster/connection.ts';
 import { type Caller, toReadScope } from '../common/http/caller.ts';
 import { toPolicyError, violationProblem } from '../common/use-cases/errors.ts';

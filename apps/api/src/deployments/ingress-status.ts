@@ -1,6 +1,5 @@
 /** What a domain needs: where its DNS records must point, and a certificate. */
 import { isIP, isIPv6 } from 'node:net';
-import { shortName } from '@windlass/base';
 import { createIssuanceReader, toReferenced } from '@windlass/deployment-cluster';
 import {
   type CertificateUse,
@@ -24,6 +23,7 @@ import {
   secrets,
 } from '@windlass/kube';
 import { type HttpRoute, type Ingress, toGatewayName } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { type Static, Type } from 'typebox';
 import { nullableText, nullableTimestamp, oneOf } from '../common/http/schemas/primitives.ts';
 

@@ -8,7 +8,7 @@ import {
 } from '@windlass/deployment-model/diagnosis';
 import type { DeploymentStatus, StatusStore } from '@windlass/deployment-store';
 import { type Dependants, type Outage, problemsShownMax, type Resource } from '@windlass/diagnosis';
-import type { Scope } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
 
 type Outages = ReadonlyMap<string, Outage>;
 

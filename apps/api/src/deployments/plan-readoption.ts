@@ -2,7 +2,7 @@
  * Adopts a Deployment again, as a new revision. Its identifier already has a request, but doesn't
  * control the object: the creation or adoption has failed, or the object was replaced.
  */
-import { fail, formatIdentifier, ok, type Result } from '@windlass/base';
+import { fail, ok, type Result } from '@windlass/base';
 import {
   Operation,
   objectName,
@@ -12,6 +12,7 @@ import {
 } from '@windlass/deployment-model';
 import type { CurrentRequest } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
+import { formatIdentifier } from '@windlass/team-model';
 import type { Caller } from '../common/http/caller.ts';
 import { identifierTaken } from './errors.ts';
 import type { Adoption } from './read-adoption.ts';

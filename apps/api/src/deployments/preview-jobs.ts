@@ -5,7 +5,8 @@ import {
   type SpecChange,
   suspendJobs,
 } from '@windlass/deployment-model';
-import { areJobsSuspended, type Transaction } from '@windlass/postgres';
+import { type Transaction } from '@windlass/postgres';
+import { areJobsSuspended } from '@windlass/team-store';
 import type { Caller } from '../common/http/caller.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 

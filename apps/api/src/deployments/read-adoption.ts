@@ -1,5 +1,5 @@
 /** Reads a running Deployment, and checks whether the caller can adopt it. */
-import { fail, ok, type Result, required, shortName } from '@windlass/base';
+import { fail, ok, type Result, required } from '@windlass/base';
 import { computePodHash, readRunningSpec } from '@windlass/deployment-cluster';
 import type { Warning } from '@windlass/deployment-model';
 import {
@@ -19,6 +19,7 @@ import type { CurrentRequest } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { deployments, services } from '@windlass/kube';
 import { isManaged } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import {
   clusterDeadlineMs,
   fromCluster,

@@ -14,7 +14,7 @@ import {
 } from '@windlass/deployment-model/diagnosis';
 import type { DeploymentRecord, ListedRevision } from '@windlass/deployment-store';
 import { type LockWaits, problemsShownMax } from '@windlass/diagnosis';
-import type { Scope } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
 import type { Pod } from '../common/cluster/schemas.ts';
 import { type Problem, readDetail, type SystemReports } from '../common/use-cases/reports.ts';
 import { presentPods, readDeploymentObjects } from './cluster.ts';

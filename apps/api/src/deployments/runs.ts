@@ -1,7 +1,7 @@
 /** One-off commands. A run is only a Kubernetes Job: PostgreSQL has nothing but its audit entry. */
 
 import { hash } from 'node:crypto';
-import { canonicalJson, shortenUserName, shortName } from '@windlass/base';
+import { canonicalJson } from '@windlass/base';
 import {
   createClusterReader,
   makeRoomForJob,
@@ -36,7 +36,8 @@ import type { RequestRecord } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { fieldManager, jobs } from '@windlass/kube';
 import type { PodTemplate } from '@windlass/kube-model';
-import { type AuditData } from '@windlass/postgres';
+import { shortenUserName, shortName } from '@windlass/team-model';
+import { type AuditData } from '@windlass/team-store';
 import {
   clusterDeadlineMs,
   fromCluster,

@@ -1,7 +1,7 @@
 /** Finds the databases of a page of deployments, by the same rule as /why. */
 import { compareText } from '@windlass/base';
 import { listSpecReferences } from '@windlass/deployment-model/diagnosis';
-import type { Scope } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
 import type { DeploymentDeps } from './dependencies.ts';
 import type { Deployment } from './schemas/deployment.ts';
 

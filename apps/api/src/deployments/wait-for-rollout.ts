@@ -14,7 +14,7 @@ import {
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, RequestRecord, RequestStore } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
-import { isInScope } from '@windlass/postgres';
+import { isInScope } from '@windlass/team-model';
 import { type Caller, getCurrentScope } from '../common/http/caller.ts';
 import { accessLost } from '../common/use-cases/errors.ts';
 import { nullIfUnavailable, type WaitSlot } from '../common/use-cases/wait-slots.ts';

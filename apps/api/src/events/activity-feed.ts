@@ -6,7 +6,7 @@
  * always read from PostgreSQL, at least once a second. It doesn't read if there are no listeners.
  */
 import { backoffDelayMs, pause, raceDeadline, systemRandom } from '@windlass/base';
-import type { ActivityRecord, Journal } from '@windlass/postgres';
+import type { ActivityRecord, Journal } from '@windlass/team-store';
 import type { Log } from '@windlass/telemetry';
 
 /** Longest delay if a wake-up is lost, which can happen with core NATS. */

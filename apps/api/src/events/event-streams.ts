@@ -7,16 +7,10 @@
  */
 
 import { PassThrough } from 'node:stream';
-import { isNameOf } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
-import {
-  type ActivityFilter,
-  type ActivityRecord,
-  isInScope,
-  type Journal,
-  type Scope,
-} from '@windlass/postgres';
+import { isInScope, isNameOf, type Scope } from '@windlass/team-model';
+import { type ActivityFilter, type ActivityRecord, type Journal } from '@windlass/team-store';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { type Caller, getCurrentScope } from '../common/http/caller.ts';
 import { toClaimant } from '../common/http/claimant.ts';

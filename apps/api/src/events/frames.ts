@@ -1,5 +1,5 @@
 /** Server-sent events as text (WHATWG HTML, section 9.2). */
-import type { ActivityRecord } from '@windlass/postgres';
+import type { ActivityRecord } from '@windlass/team-store';
 
 /** How long a client waits before it reconnects. */
 const reconnectMs = 1_000;

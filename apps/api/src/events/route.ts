@@ -1,7 +1,8 @@
 /** GET /api/v1/events */
 
 import type { RequestStore } from '@windlass/deployment-store';
-import { type ActivityFilter, SubjectKind } from '@windlass/postgres';
+import { SubjectKind } from '@windlass/postgres';
+import { type ActivityFilter } from '@windlass/team-store';
 import { Type } from 'typebox';
 import type { ApiServer } from '../common/http/api-server.ts';
 import { toScope } from '../common/http/caller.ts';

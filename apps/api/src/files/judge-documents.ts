@@ -1,5 +1,5 @@
 /** Combines a pass over the documents with their check: what each waits for, and its problems. Pure. */
-import { shortName } from '@windlass/base';
+
 import {
   type DeploymentSpec,
   getWaitLimitMs,
@@ -10,6 +10,7 @@ import {
   planWaits,
   RequestStatus,
 } from '@windlass/deployment-model';
+import { shortName } from '@windlass/team-model';
 import { toDryRunProblems } from '../common/http/dry-run.ts';
 import type { Check } from './check-documents.ts';
 import type { Problem } from './rejections.ts';

@@ -1,5 +1,5 @@
 /** Builds the responses for a file: its dry run, and its progress. */
-import { required, shortName } from '@windlass/base';
+import { required } from '@windlass/base';
 import { isCreation } from '@windlass/database-model';
 import {
   chooseWaitingStep,
@@ -9,6 +9,7 @@ import {
   findFailedOperation,
 } from '@windlass/deployment-model';
 import type { Leftover } from '@windlass/deployment-store';
+import { shortName } from '@windlass/team-model';
 import type { CallerTeams } from '../common/http/caller.ts';
 import { addWaitReason, isOpen } from '../databases/complete.ts';
 import { presentDatabase } from '../databases/schemas/database.ts';

@@ -8,7 +8,7 @@ import {
   readFileProgress,
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
-import { isInScope, type Scope } from '@windlass/postgres';
+import { isInScope, type Scope } from '@windlass/team-model';
 import { getCurrentScope, toScope } from '../common/http/caller.ts';
 import type { Command } from '../common/use-cases/command.ts';
 import { accessLost } from '../common/use-cases/errors.ts';

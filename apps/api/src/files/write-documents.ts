@@ -15,7 +15,8 @@ import {
   lockRequests,
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
-import { setJobsRunning, type Transaction } from '@windlass/postgres';
+import { type Transaction } from '@windlass/postgres';
+import { setJobsRunning } from '@windlass/team-store';
 import { toScope } from '../common/http/caller.ts';
 import { writePut } from '../databases/put.ts';
 import type { DeploymentDeps } from '../deployments/dependencies.ts';

@@ -18,8 +18,8 @@ import {
   type ScopedLock,
   type ScopeName,
 } from '@windlass/lock-status';
-import type { Actor } from '@windlass/postgres';
 import { type Lock, LockMode, LockScope } from '@windlass/proto/lock/v1';
+import type { Actor } from '@windlass/team-model';
 import { countFitting, invalidCursor } from '../common/http/page.ts';
 import { findNamespace, isTenant } from './access.ts';
 import { type ClusterWatch, watchCluster } from './cluster-watch.ts';

@@ -2,7 +2,8 @@
 import type { Diagnosis, PartReport } from '@windlass/diagnosis';
 import type { Lifetime } from '@windlass/lifecycle';
 import type { LockCluster, ScopeName } from '@windlass/lock-status';
-import type { Actor, Journal } from '@windlass/postgres';
+import type { Actor } from '@windlass/team-model';
+import type { Journal } from '@windlass/team-store';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { ApiSettings } from '../config.ts';
 import type { ForceRelease, LockList } from './schemas.ts';

@@ -1,7 +1,8 @@
 /** GET /api/v1/overview and /api/v1/why/:name. Read next: sources.ts. */
-import type { TeamRole } from '@windlass/base';
+
 import { type Diagnosis, restrictToAccess } from '@windlass/diagnosis';
-import { isInScope } from '@windlass/postgres';
+import type { TeamRole } from '@windlass/team-model';
+import { isInScope } from '@windlass/team-model';
 import { Type } from 'typebox';
 import type { ApiServer } from '../common/http/api-server.ts';
 import { type Caller, toScope } from '../common/http/caller.ts';

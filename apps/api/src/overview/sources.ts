@@ -21,7 +21,9 @@ import {
 import { getErrorCode, WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
 import type { Replication } from '@windlass/nats';
-import type { FilteredScope, Journal, RecoveryStore, Scope } from '@windlass/postgres';
+import type { RecoveryStore } from '@windlass/postgres';
+import type { FilteredScope, Scope } from '@windlass/team-model';
+import type { Journal } from '@windlass/team-store';
 import type { Log } from '@windlass/telemetry';
 import { qualifyInContext } from '../common/use-cases/names.ts';
 import type { Problem, SystemReports } from '../common/use-cases/reports.ts';

@@ -3,7 +3,7 @@ import { pause } from '@windlass/base';
 import type { Reading } from '@windlass/diagnosis';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
-import type { FilteredScope } from '@windlass/postgres';
+import type { FilteredScope } from '@windlass/team-model';
 import type { Log } from '@windlass/telemetry';
 
 /** The default suits a page that polls. A caller with a single request can wait longer. */

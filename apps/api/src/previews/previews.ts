@@ -3,7 +3,7 @@
 import { pause } from '@windlass/base';
 import { ingressUrl } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
-import type { Journal, PreviewRecord, PreviewStore } from '@windlass/postgres';
+import type { Journal, PreviewRecord, PreviewStore } from '@windlass/team-store';
 import type { Log } from '@windlass/telemetry';
 import { type Caller, toActor } from '../common/http/caller.ts';
 import { checkTeamRole } from '../tenancy/authorization/team-roles.ts';

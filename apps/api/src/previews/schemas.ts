@@ -1,4 +1,4 @@
-import { previewStates } from '@windlass/postgres';
+import { previewStates } from '@windlass/team-store';
 import { type Static, Type } from 'typebox';
 import {
   idempotencyKey,

@@ -1,9 +1,9 @@
 /** A team's secrets, on a real Kubernetes API server: what they hold, and who can reach them. */
 import { hash } from 'node:crypto';
-import { shortName } from '@windlass/base';
 import { secrets } from '@windlass/kube';
 import { secretLabel } from '@windlass/kube-model';
 import { connectForTest } from '@windlass/postgres/testing';
+import { shortName } from '@windlass/team-model';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';

@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { formatNames, required, shortName } from '@windlass/base';
+import { formatNames, required } from '@windlass/base';
 import {
   createClusterReader,
   isReservedSecret,
@@ -23,6 +23,7 @@ import {
 } from '@windlass/kube';
 import { type Secret, secretLabel } from '@windlass/kube-model';
 import type { Page, PageInput } from '@windlass/postgres';
+import { shortName } from '@windlass/team-model';
 import { currentTraceparent } from '@windlass/telemetry';
 import {
   clusterFailure,

@@ -1,5 +1,5 @@
 /** An activity feed in memory that follows the store's contract, with failures on demand. */
-import type { ActivityRecord, Journal } from '@windlass/postgres';
+import type { ActivityRecord, Journal } from '@windlass/team-store';
 
 export function memoryFeed() {
   const records: ActivityRecord[] = [];

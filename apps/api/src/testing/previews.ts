@@ -1,6 +1,6 @@
 /** Previews for tests, without a worker. */
 import { required } from '@windlass/base';
-import type { PreviewRecord } from '@windlass/postgres';
+import type { PreviewRecord } from '@windlass/team-store';
 import type { Caller } from '../common/http/caller.ts';
 import { testCaller } from './teams.ts';
 import type { TestApi } from './test-api.ts';

@@ -1,6 +1,6 @@
 /** Teams for tests. With a running API, use `setTeams` of test-api.ts. */
-import type { TeamRole } from '@windlass/base';
-import type { ListedNamespace } from '@windlass/postgres';
+import type { TeamRole } from '@windlass/team-model';
+import type { ListedNamespace } from '@windlass/team-store';
 import type { Caller } from '../common/http/caller.ts';
 import { buildMembership, getCallerTeams } from '../tenancy/teams/membership.ts';
 

@@ -8,16 +8,14 @@ import { WindlassError } from '@windlass/errors';
 import { connectKube, type KubeClient } from '@windlass/kube';
 import { createHealth, type Lifetime } from '@windlass/lifecycle';
 import { type Bus, connectNats } from '@windlass/nats';
+import { connectPostgres, createRecoveryStore, readInstallation } from '@windlass/postgres';
 import {
-  connectPostgres,
   createJournal,
   createPreviewStore,
-  createRecoveryStore,
   createTeamStore,
   type Journal,
   type PreviewStore,
-  readInstallation,
-} from '@windlass/postgres';
+} from '@windlass/team-store';
 import { createLog, createMetrics, type Log, type Metrics } from '@windlass/telemetry';
 import { eventually, testKubernetes, testNats, testPostgres } from '@windlass/testkit';
 import { startApi } from '../app.ts';

@@ -1,7 +1,8 @@
 /** Resolves names to resources. `checkout` can also be written as `deployment/checkout`. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { isUuid, qualifyName, splitIdentifier, type TeamRole } from '@windlass/base';
+import { isUuid } from '@windlass/base';
+import { qualifyName, splitIdentifier, type TeamRole } from '@windlass/team-model';
 import { Failure, isProblem, orNull } from '../failure.ts';
 import type { Session } from '../session.ts';
 

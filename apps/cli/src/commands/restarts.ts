@@ -1,9 +1,9 @@
 /** Waits for the restarts that follow a change of a secret, or of a database's password. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
 import { listOperations } from '@windlass/deployment-model/operations';
 import { revisionCodes } from '@windlass/deployment-model/revision-codes';
+import { formatIdentifier } from '@windlass/team-model';
 import { findWorstCode } from '../exit-codes.ts';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';

@@ -3,7 +3,12 @@
  * The API checks each request again. For deployments and databases, `resolveName` does this.
  */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { acceptRiskRole, describeMissingRole, includesRole, type TeamRole } from '@windlass/base';
+import {
+  acceptRiskRole,
+  describeMissingRole,
+  includesRole,
+  type TeamRole,
+} from '@windlass/team-model';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { inNamespace, lookUpName, withId } from './names.ts';

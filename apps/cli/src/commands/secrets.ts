@@ -2,8 +2,9 @@
 
 import { basename } from 'node:path';
 import { bodyOf } from '@windlass/api-client';
-import { formatNames, parseEnvFile, routeRoles, shortName } from '@windlass/base';
+import { formatNames, parseEnvFile } from '@windlass/base';
 import { secretBytesMax, secretKeyForm, secretKeyPattern } from '@windlass/kube-model';
+import { routeRoles, shortName } from '@windlass/team-model';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { secrets } from '../text/columns.ts';

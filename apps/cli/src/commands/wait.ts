@@ -1,6 +1,7 @@
 /** What all waits share: progress on stderr, the text for Ctrl+C, and the error after --timeout. */
 import { ApiUnreachable, bodyOf, type Schemas } from '@windlass/api-client';
-import { formatAge, formatIdentifier, pause } from '@windlass/base';
+import { formatAge, pause } from '@windlass/base';
+import { formatIdentifier } from '@windlass/team-model';
 import { Failure, isProblem } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { explanation } from '../text/diagnosis.ts';

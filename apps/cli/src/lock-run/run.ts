@@ -2,7 +2,7 @@
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
 import { isatty } from 'node:tty';
-import { formatDuration, isObject, pause, shortenUserName, systemClock } from '@windlass/base';
+import { formatDuration, isObject, pause, systemClock } from '@windlass/base';
 import {
   createLockClient,
   type Lock,
@@ -10,6 +10,7 @@ import {
   LockError,
   type LockErrorCode,
 } from '@windlass/lock-client';
+import { shortenUserName } from '@windlass/team-model';
 import { Failure } from '../failure.ts';
 import { exitWithSigint } from '../interrupt.ts';
 import type { Io } from '../io.ts';

@@ -1,7 +1,7 @@
 /** The tests of what each role can do on the command line. They run in ../cli.slow.test.ts. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TeamRole, teamRoles } from '@windlass/base';
+import { type TeamRole, teamRoles } from '@windlass/team-model';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { writePrivate } from '../login/files.ts';

@@ -1,6 +1,5 @@
 /** Finds the commands that Windlass can suggest, and those that an output does suggest. */
-import { type StepAction, stepActions } from '@windlass/base';
-import { toCommand } from '@windlass/diagnosis';
+import { type StepAction, stepActions, toCommand } from '@windlass/diagnosis';
 import { quote } from '../text/next-steps.ts';
 
 /** Stands for any name, ID or number. */

@@ -1,7 +1,8 @@
 /** The tables of `windlass get`. In each table, the longest text goes in the last column. */
 
 import { type Schemas, sumUsage } from '@windlass/api-client';
-import { formatAge, formatIdentifier, shortenUserName, shortName } from '@windlass/base';
+import { formatAge } from '@windlass/base';
+import { formatIdentifier, shortenUserName, shortName } from '@windlass/team-model';
 import { ago, type Columns, formatFields, formatValue, type Tone } from './lines.ts';
 import { adviseOnRisk } from './risk.ts';
 

@@ -1,7 +1,8 @@
 /** The overview and diagnoses as text. The API provides the wording, and this file the layout. */
 import type { Schemas } from '@windlass/api-client';
-import { formatIdentifier, formatNames, formatNumber, shortenUserName } from '@windlass/base';
+import { formatNames, formatNumber } from '@windlass/base';
 import { formatGroupSize, groupProblems, type ProblemGroup } from '@windlass/diagnosis';
+import { formatIdentifier, shortenUserName } from '@windlass/team-model';
 import { ago, aligned, type Line, toned } from './lines.ts';
 import { commandLine, type Endpoint, formatSteps } from './next-steps.ts';
 import { adviseOnRisk } from './risk.ts';

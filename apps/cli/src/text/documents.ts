@@ -3,7 +3,8 @@
  * is the body of a PUT.
  */
 import type { Schemas } from '@windlass/api-client';
-import { formatIdentifier, isObject, shortName } from '@windlass/base';
+import { isObject } from '@windlass/base';
+import { formatIdentifier, shortName } from '@windlass/team-model';
 import { parseAllDocuments } from 'yaml';
 import { Failure, getRootMessage, throwIfAny } from '../failure.ts';
 import { suggestDocuments } from './mistakes.ts';

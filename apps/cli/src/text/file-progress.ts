@@ -1,6 +1,6 @@
 /** Describes an accepted file: the progress of its documents, and the version of each. */
 import type { Schemas } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
+import { formatIdentifier } from '@windlass/team-model';
 
 export type AppliedFile = Schemas['AppliedFile'];
 export type FileDocument = AppliedFile['documents'][number];

@@ -1,4 +1,4 @@
-import { type NextStep, type StepAction, stepActions } from '@windlass/base';
+import { type NextStep, type StepAction, stepActions } from '@windlass/diagnosis';
 import { describe, expect, it } from 'vitest';
 import { parse } from '../testing/parse.ts';
 import { commandLine, type Endpoint, formatSteps } from './next-steps.ts';

@@ -1,7 +1,7 @@
 /** Writes commands that can be pasted into a shell: the API's next steps, and our own suggestions. */
 import type { Schemas } from '@windlass/api-client';
-import { splitIdentifier } from '@windlass/base';
 import { type Command, type StepSubject, toCommand } from '@windlass/diagnosis';
+import { splitIdentifier } from '@windlass/team-model';
 
 /** `context` is null unless the user has named one. `namespace` is that of plain identifiers. */
 export type Endpoint = {

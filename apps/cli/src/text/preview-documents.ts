@@ -1,6 +1,6 @@
 /** Adapts the documents of an application's file to a preview. */
 import { mapDatabaseVariables } from '@windlass/api-client';
-import { shortName, splitIdentifier } from '@windlass/base';
+import { shortName, splitIdentifier } from '@windlass/team-model';
 import { Failure, throwIfAny } from '../failure.ts';
 import type { Document } from './documents.ts';
 

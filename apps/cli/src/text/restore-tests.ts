@@ -1,6 +1,7 @@
 /** What `get database NAME` shows about restore tests. */
 import type { Schemas } from '@windlass/api-client';
-import { formatAge, formatCount, shortName } from '@windlass/base';
+import { formatAge, formatCount } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { ago, aligned } from './lines.ts';
 import { type Endpoint, formatSteps } from './next-steps.ts';
 

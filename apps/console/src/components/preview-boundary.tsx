@@ -4,7 +4,7 @@
  */
 import { Button } from '@mantine/core';
 import type { Schemas } from '@windlass/api-client';
-import { splitIdentifier } from '@windlass/base';
+import { splitIdentifier } from '@windlass/team-model';
 import { type ReactNode, useMemo, useState } from 'react';
 import { useLocation } from 'wouter';
 import { mayBeInPool } from '../data/permissions.ts';

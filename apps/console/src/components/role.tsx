@@ -1,6 +1,6 @@
 /** Shows the user's role, and the role that a disabled action needs. */
 import { Text } from '@mantine/core';
-import type { TeamRole } from '@windlass/base';
+import type { TeamRole } from '@windlass/team-model';
 import { createContext, type ReactNode } from 'react';
 import { findRole } from '../data/permissions.ts';
 import { useSession } from '../session/session.ts';

@@ -1,7 +1,7 @@
 import { Group } from '@mantine/core';
 import type { Schemas } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
 import { formatGroupSize, type ProblemGroup } from '@windlass/diagnosis';
+import { formatIdentifier } from '@windlass/team-model';
 import { getPagePath } from '../data/steps.ts';
 import { StateBadge } from './state.tsx';
 import { PageLink } from './text.tsx';

@@ -13,7 +13,7 @@ import {
 } from '@mantine/core';
 import { useHotkeys } from '@mantine/hooks';
 import { IconChevronDown, IconSearch, IconUser } from '@tabler/icons-react';
-import { shortenUserName } from '@windlass/base';
+import { shortenUserName } from '@windlass/team-model';
 import { lazy, type ReactNode, Suspense, useState } from 'react';
 import { useOutage } from '../data/outage.ts';
 import { useOverview } from '../data/overview.ts';

@@ -1,6 +1,7 @@
 /** Small pieces of text that look the same everywhere. */
 import { Anchor } from '@mantine/core';
-import { formatAge, shortenUserName } from '@windlass/base';
+import { formatAge } from '@windlass/base';
+import { shortenUserName } from '@windlass/team-model';
 import { createElement, Fragment, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import { apiUrl } from '../data/api-url.ts';

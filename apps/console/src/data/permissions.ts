@@ -3,7 +3,7 @@
  * allowed. A member sees all actions of a namespace, and a viewer outside the team sees none.
  */
 import type { Schemas } from '@windlass/api-client';
-import { includesRole, routeRoles, type TeamRole } from '@windlass/base';
+import { includesRole, routeRoles, type TeamRole } from '@windlass/team-model';
 
 type Me = Pick<Schemas['Me'], 'role' | 'userId' | 'namespaces'>;
 type Namespace = string | null | undefined;

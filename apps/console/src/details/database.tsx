@@ -2,7 +2,8 @@
 
 import { Button, Group, Stack, Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatAddress, routeRoles } from '@windlass/base';
+import { formatAddress } from '@windlass/base';
+import { routeRoles } from '@windlass/team-model';
 import { useState } from 'react';
 import { Command, Copyable } from '../components/copy.tsx';
 import { ACTIONS, type Column, DataTable } from '../components/data-table.tsx';

@@ -1,7 +1,7 @@
 /** The variables of a deployment, and where they come from. No Secret is ever read. */
 import { Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { shortName, splitIdentifier } from '@windlass/base';
+import { shortName, splitIdentifier } from '@windlass/team-model';
 import type { ReactNode } from 'react';
 import { type Column, DataTable } from '../components/data-table.tsx';
 import { Section } from '../components/page.tsx';

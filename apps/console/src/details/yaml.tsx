@@ -1,7 +1,7 @@
 /** What `windlass export` prints. Load it lazily: the YAML library is large. */
 import { Group, Stack } from '@mantine/core';
 import { bodyOf, deploymentDocument, type Schemas } from '@windlass/api-client';
-import { toNameArguments } from '@windlass/base';
+import { toNameArguments } from '@windlass/team-model';
 import { stringify } from 'yaml';
 import { Command, CopyButton } from '../components/copy.tsx';
 import { Loaded, Section } from '../components/page.tsx';

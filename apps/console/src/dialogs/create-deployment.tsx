@@ -1,5 +1,6 @@
 import { Anchor, Group, SegmentedControl, SimpleGrid, TextInput } from '@mantine/core';
-import { ok, qualifyName, shortName } from '@windlass/base';
+import { ok } from '@windlass/base';
+import { qualifyName, shortName } from '@windlass/team-model';
 import { useState } from 'react';
 import { useSession } from '../session/session.ts';
 import { Confirm } from './confirm.tsx';

@@ -1,7 +1,7 @@
 import { NativeSelect, SimpleGrid, TextInput } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { qualifyName, shortName } from '@windlass/base';
 import { defaultSpec } from '@windlass/database-model';
+import { qualifyName, shortName } from '@windlass/team-model';
 import { useState } from 'react';
 import { Loaded, Note } from '../components/page.tsx';
 import { engineNames } from '../data/format.ts';

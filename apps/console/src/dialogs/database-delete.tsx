@@ -1,6 +1,6 @@
 import { Checkbox } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { shortName } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { useState } from 'react';
 import { Command } from '../components/copy.tsx';
 import { Facts, Failure, Loaded } from '../components/page.tsx';

@@ -1,5 +1,5 @@
 import { NativeSelect, Text, TextInput } from '@mantine/core';
-import { qualifyName, shortName } from '@windlass/base';
+import { qualifyName, shortName } from '@windlass/team-model';
 import { useState } from 'react';
 import { Loaded } from '../components/page.tsx';
 import { RecoveryTimeline, useBackups } from '../components/recovery-window.tsx';

@@ -1,8 +1,8 @@
 /** Starts or schedules restore tests. */
 import { TextInput } from '@mantine/core';
 import { bodyOf } from '@windlass/api-client';
-import { shortName } from '@windlass/base';
 import { verifyEveryDaysMax } from '@windlass/database-model';
+import { shortName } from '@windlass/team-model';
 import { useState } from 'react';
 import { Loaded } from '../components/page.tsx';
 import { useSession } from '../session/session.ts';

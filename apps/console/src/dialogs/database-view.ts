@@ -6,7 +6,7 @@
  */
 
 import type { Schemas } from '@windlass/api-client';
-import { canonicalJson, shortName } from '@windlass/base';
+import { canonicalJson } from '@windlass/base';
 import {
   checkChange,
   checkSynchronous,
@@ -15,6 +15,7 @@ import {
   type SpecChange,
   sizeFormProblem,
 } from '@windlass/database-model';
+import { shortName } from '@windlass/team-model';
 import { hasStatus } from '../data/errors.ts';
 
 type Database = Pick<Schemas['Database'], 'engine' | 'operator' | 'spec'>;

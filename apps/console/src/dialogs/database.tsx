@@ -1,9 +1,10 @@
 import { Group, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
-import { formatNames, shortName } from '@windlass/base';
+import { formatNames } from '@windlass/base';
 import { isSameValue, type SizeField } from '@windlass/database-model';
 import { describeSchedule, nextRun } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { useState } from 'react';
 import { Loaded } from '../components/page.tsx';
 import { StepCommands } from '../components/step-commands.tsx';

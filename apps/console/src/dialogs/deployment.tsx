@@ -1,7 +1,8 @@
 import { Button, Group, Text, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
-import { assert, formatIdentifier, toNameArguments } from '@windlass/base';
+import { assert } from '@windlass/base';
+import { formatIdentifier, toNameArguments } from '@windlass/team-model';
 import { useState } from 'react';
 import { Failure, Loaded, Note } from '../components/page.tsx';
 import { StepCommands } from '../components/step-commands.tsx';

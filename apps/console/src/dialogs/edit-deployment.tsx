@@ -1,7 +1,7 @@
 /** Changes the image, the variables or the YAML of a deployment, or deletes it. */
 import { Button, Group, TextInput } from '@mantine/core';
 import { bodyOf, deploymentDocument, type Schemas } from '@windlass/api-client';
-import { shortName, toNameArguments } from '@windlass/base';
+import { shortName, toNameArguments } from '@windlass/team-model';
 import { useState } from 'react';
 import { stringify } from 'yaml';
 import { Loaded, Note } from '../components/page.tsx';

@@ -1,7 +1,8 @@
 /** Follows accepted changes to their end, and reports each step. */
 import type { ApiClient, Schemas, WaitedRequest, WaitOptions } from '@windlass/api-client';
-import { formatCount, shortName } from '@windlass/base';
+import { formatCount } from '@windlass/base';
 import { failureStatuses } from '@windlass/database-model';
+import { shortName } from '@windlass/team-model';
 import { describeError } from '../data/errors.ts';
 import { capitalize, type Tone } from '../data/format.ts';
 import type { Follow } from './dialog.ts';

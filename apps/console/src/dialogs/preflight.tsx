@@ -2,7 +2,7 @@
 
 import { Checkbox } from '@mantine/core';
 import type { Schemas } from '@windlass/api-client';
-import { acceptRiskRole } from '@windlass/base';
+import { acceptRiskRole } from '@windlass/team-model';
 import { type ReactNode, useState } from 'react';
 import { findMissingRole } from '../data/permissions.ts';
 import { useSession } from '../session/session.ts';

@@ -4,7 +4,7 @@ import {
   previewDeletionRole,
   routeRoles,
   type TeamRole,
-} from '@windlass/base';
+} from '@windlass/team-model';
 import { use } from 'react';
 import { PageNamespace } from '../components/role.tsx';
 import { findMissingRole, isInPool, listWritableNamespaces } from '../data/permissions.ts';

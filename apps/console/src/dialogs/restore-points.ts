@@ -1,6 +1,6 @@
 /** What a database can be restored to. A point is `latest`, `backup:NAME` or `time:TEXT`. */
 import type { Schemas } from '@windlass/api-client';
-import { shortName } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { formatUtc } from '../data/format.ts';
 
 const TEN_MINUTES_MS = 600_000;

@@ -1,7 +1,7 @@
 /** Runs a scheduled job now, or a one-off command. The API has no dry run for that. */
 import { Group, NativeSelect, TextInput } from '@mantine/core';
 import { bodyOf } from '@windlass/api-client';
-import { shortName, toNameArguments } from '@windlass/base';
+import { shortName, toNameArguments } from '@windlass/team-model';
 import { useState } from 'react';
 import { Loaded, Note } from '../components/page.tsx';
 import { Chip } from '../components/state.tsx';

@@ -4,8 +4,9 @@
  */
 import { TextInput } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatNames, shortName } from '@windlass/base';
+import { formatNames } from '@windlass/base';
 import { secretKeyForm, secretKeyPattern } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { useRef, useState } from 'react';
 import { Command } from '../components/copy.tsx';
 import { Facts, Failure, Loaded, Note } from '../components/page.tsx';

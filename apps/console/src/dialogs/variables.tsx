@@ -13,7 +13,8 @@ import {
 } from '@mantine/core';
 import { IconPlus, IconTrash } from '@tabler/icons-react';
 import { bodyOf } from '@windlass/api-client';
-import { parseEnvFile, shortName } from '@windlass/base';
+import { parseEnvFile } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { type ClipboardEvent, useRef, useState } from 'react';
 import { Failure } from '../components/page.tsx';
 import { PAGE_ROWS } from '../data/list-range.ts';

@@ -1,7 +1,8 @@
 import { Group, Text } from '@mantine/core';
 import { ApiProblem, bodyOf, type Schemas } from '@windlass/api-client';
-import { databaseOperationRoles, formatAge, formatCount, shortName } from '@windlass/base';
+import { formatAge, formatCount } from '@windlass/base';
 import { describeSchedule } from '@windlass/kube-model';
+import { databaseOperationRoles, shortName } from '@windlass/team-model';
 import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
 import { Facts, Loaded, Note, Section } from '../components/page.tsx';
 import { StateBadge, Tiles, ValueChange } from '../components/state.tsx';

@@ -1,7 +1,7 @@
 /** The page of one database: what is wrong, its instances, what can be restored, and its changes. */
 
 import { bodyOf } from '@windlass/api-client';
-import { shortName } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { Breadcrumb } from '../components/breadcrumb.tsx';
 import { IssueBanner } from '../components/diagnosis.tsx';
 import { Columns, Loaded, Page } from '../components/page.tsx';

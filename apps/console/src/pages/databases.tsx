@@ -1,6 +1,6 @@
 import { Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { shortName } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { Command } from '../components/copy.tsx';
 import type { Column } from '../components/data-table.tsx';
 import { ResourceList } from '../components/resource-list.tsx';

@@ -1,7 +1,7 @@
 /** The page of one deployment: what is wrong first, then its details, pods and revisions. */
 import { Menu, Stack } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { shortName } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { lazy, type ReactNode, Suspense, useRef } from 'react';
 import { Breadcrumb } from '../components/breadcrumb.tsx';
 import { IssueBanner } from '../components/diagnosis.tsx';

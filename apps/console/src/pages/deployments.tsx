@@ -3,7 +3,7 @@ import './deployments.css';
 import { Group, Text } from '@mantine/core';
 import { IconDatabase } from '@tabler/icons-react';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { shortName } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import type { Column } from '../components/data-table.tsx';
 import { ResourceList } from '../components/resource-list.tsx';
 import { SiteLink } from '../components/site-link.tsx';

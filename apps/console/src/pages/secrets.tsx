@@ -1,7 +1,7 @@
 /** The secrets of one namespace at a time: the API reads each of them from the cluster. */
 import { Group, NativeSelect, Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { shortName } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
 import { Empty, Page, Section } from '../components/page.tsx';
 import { Chip } from '../components/state.tsx';

@@ -1,6 +1,6 @@
 /** Sign-in with a pasted token, or with any name if the API accepts that, as on the local stack. */
 import { Button, Stack, TextInput } from '@mantine/core';
-import { parseUserId, userIdBytesMax, userIdForm } from '@windlass/base';
+import { parseUserId, userIdBytesMax, userIdForm } from '@windlass/team-model';
 import { type ReactNode, useEffect, useState } from 'react';
 import { Notice } from './notice.tsx';
 import type { ConsoleSettings } from './settings.ts';

@@ -5,7 +5,7 @@
  * the lease before each write to Kubernetes, and the write names the version that the plan has read.
  */
 
-import { type Clock, required, shortName, unreachable } from '@windlass/base';
+import { type Clock, required, unreachable } from '@windlass/base';
 import { drivers } from '@windlass/database-model';
 import type { Problem } from '@windlass/database-model/operation-codes';
 import type { ClusterWrite, EarlyStart, Failure, Plan } from '@windlass/database-model/planner';
@@ -13,6 +13,7 @@ import type { DatabaseLease, DatabaseStore } from '@windlass/database-store';
 import type { SecretUserStore } from '@windlass/deployment-store';
 import { classifyKubeError, fieldManager, isDenied, KubeError } from '@windlass/kube';
 import type { KubeObject, ObjectMeta } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { currentTraceparent, type Log } from '@windlass/telemetry';
 import type { Cluster } from '../cluster.ts';
 

@@ -4,7 +4,7 @@
  */
 import { required, unreachable } from '@windlass/base';
 import { classifyKubeError, KubeError } from '@windlass/kube';
-import type { PreviewRecord } from '@windlass/postgres';
+import type { PreviewRecord } from '@windlass/team-store';
 import { type CleanupDeps, deleteContents } from './clean-up.ts';
 import { type Contents, type ContentsDeps, describeLeftovers, listContents } from './contents.ts';
 import {

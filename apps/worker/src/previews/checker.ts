@@ -2,7 +2,7 @@
 import { getErrorMessage } from '@windlass/base';
 import { KubeError } from '@windlass/kube';
 import { createDueWork, type DueWork, type OwnTasks, type Task } from '@windlass/lifecycle';
-import type { PreviewRecord } from '@windlass/postgres';
+import type { PreviewRecord } from '@windlass/team-store';
 import type { Log } from '@windlass/telemetry';
 import { type CheckDeps, checkPreview } from './check-preview.ts';
 import { revokeMarker } from './marker.ts';

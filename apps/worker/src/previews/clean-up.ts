@@ -6,7 +6,7 @@
 import { queueDatabaseDeletion, systemActor } from '@windlass/database-store';
 import { type DeadLetterStore, queueDeploymentDeletion } from '@windlass/deployment-store';
 import { classifyKubeError, KubeError, pods, replicaSets } from '@windlass/kube';
-import type { PreviewStore } from '@windlass/postgres';
+import type { PreviewStore } from '@windlass/team-store';
 import type { Cluster } from '../cluster.ts';
 import { deleteUnchanged, removeFinalizer } from '../revisions/release-jobs.ts';
 import type { Contents } from './contents.ts';

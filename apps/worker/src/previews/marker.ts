@@ -5,7 +5,7 @@
  */
 import { configMaps, fieldManager, findObject, namespaces } from '@windlass/kube';
 import type { ObjectMeta } from '@windlass/kube-model';
-import type { PreviewRecord } from '@windlass/postgres';
+import type { PreviewRecord } from '@windlass/team-store';
 import type { Cluster } from '../cluster.ts';
 import { deleteUnchanged } from '../revisions/release-jobs.ts';
 import { toTeamNamespace } from '../teams/team-namespace.ts';

@@ -1,8 +1,8 @@
 /** The result of one attempt to apply a revision, always decided in `attemptRevision`. */
 
-import type { NextStep } from '@windlass/base';
 import { Obstacle, obstacleCodes, type Plan, type RevisionError } from '@windlass/deployment-model';
 import type { RevisionCode } from '@windlass/deployment-model/revision-codes';
+import type { NextStep } from '@windlass/diagnosis';
 import { classifyKubeError, type KubeError } from '@windlass/kube';
 import type { Deployment } from '@windlass/kube-model';
 

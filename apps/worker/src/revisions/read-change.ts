@@ -14,7 +14,7 @@ import {
 } from '@windlass/deployment-model';
 import type { LeasedRevision } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
-import type { TeamStore } from '@windlass/postgres';
+import type { TeamStore } from '@windlass/team-store';
 
 export type ReadDeps = {
   readonly kube: KubeClient;

@@ -5,13 +5,14 @@
  * They are written before each revision that uses them. So a restart gets the current password, and
  * other specs need no access to Secrets.
  */
-import { shortName } from '@windlass/base';
+
 import { type Driver, getDriver, toUrl } from '@windlass/database-model';
 import type { DatabaseRecord, DatabaseStore } from '@windlass/database-store';
 import { listUrlSecrets } from '@windlass/deployment-model';
 import type { LeasedRevision } from '@windlass/deployment-store';
 import { fieldManager, findObject, secrets } from '@windlass/kube';
 import { labelNames } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import type { Cluster } from '../cluster.ts';
 import { type AttemptOutcome, FailureCode } from './outcome.ts';
 

@@ -1,8 +1,8 @@
 /** Uses a real PostgreSQL. The single pod's test also uses a real API server. */
 import { KubeError } from '@windlass/kube';
 import type { KubeObject } from '@windlass/kube-model';
-import { createTeamStore, type TeamStore } from '@windlass/postgres';
 import { openTestDatabase, quietLog, type TestDatabase } from '@windlass/postgres/testing';
+import { createTeamStore, type TeamStore } from '@windlass/team-store';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { copyTeams, createTeamsRound, type TeamsDeps } from './copy-teams.ts';
 import { createShares } from './shares.ts';

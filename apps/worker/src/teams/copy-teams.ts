@@ -2,7 +2,7 @@
 import { type KubeClient, KubeError, namespaces } from '@windlass/kube';
 import type { ObjectMeta } from '@windlass/kube-model';
 import type { Round } from '@windlass/lifecycle';
-import type { TeamNamespace, TeamStore } from '@windlass/postgres';
+import type { TeamNamespace, TeamStore } from '@windlass/team-store';
 import type { Log } from '@windlass/telemetry';
 import type { Shares } from './shares.ts';
 import {

@@ -1,6 +1,6 @@
 /** Remembers the pools, so that a message gets its turn without a query (ADR 0091). */
-import { getShare } from '@windlass/base';
-import type { PreviewPool, TeamNamespace } from '@windlass/postgres';
+import { getShare } from '@windlass/team-model';
+import type { PreviewPool, TeamNamespace } from '@windlass/team-store';
 
 export type Shares = {
   /** Before the first update, each namespace is a share of its own. */

@@ -1,7 +1,8 @@
 /** Reads a namespace's team from its label and annotations. Pure. Read next: docs/reference/teams.md. */
-import { parseNameList, type TeamRole, teamRoles } from '@windlass/base';
+import { parseNameList } from '@windlass/base';
 import { labelNames, type ObjectMeta } from '@windlass/kube-model';
-import type { PreviewPool, TeamMember, TeamNamespace } from '@windlass/postgres';
+import { type TeamRole, teamRoles } from '@windlass/team-model';
+import type { PreviewPool, TeamMember, TeamNamespace } from '@windlass/team-store';
 
 export const teamLabel = labelNames.team;
 const poolLabel = 'windlass.dev/pool';

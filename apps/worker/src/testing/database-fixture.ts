@@ -18,7 +18,7 @@ import {
   updateByPut,
 } from '@windlass/database-store';
 import { createWorkQueues } from '@windlass/nats';
-import type { Scope } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
 import { eventually } from '@windlass/testkit';
 import type { WorkerFixture } from './worker-fixture.ts';
 

@@ -2,7 +2,7 @@
 import { newUuid, required } from '@windlass/base';
 import { configMaps, fieldManager, namespaces, type Resource, secrets } from '@windlass/kube';
 import { labelNames, managerName, secretLabel } from '@windlass/kube-model';
-import type { PreviewRecord } from '@windlass/postgres';
+import type { PreviewRecord } from '@windlass/team-store';
 import { eventually, queryOnce } from '@windlass/testkit';
 import { onTestFinished } from 'vitest';
 import { type CheckDeps, checkPreview } from '../previews/check-preview.ts';

@@ -29,17 +29,15 @@ import {
   subjects,
   workerStreams,
 } from '@windlass/nats';
+import { connectPostgres, createRecoveryStore, readInstallation } from '@windlass/postgres';
+import { DeploymentWakeSchema } from '@windlass/proto/deployment/v1';
+import { type Actor } from '@windlass/team-model';
 import {
-  type Actor,
-  connectPostgres,
   createPreviewStore,
-  createRecoveryStore,
   createTeamStore,
   type PreviewStore,
-  readInstallation,
   type TeamStore,
-} from '@windlass/postgres';
-import { DeploymentWakeSchema } from '@windlass/proto/deployment/v1';
+} from '@windlass/team-store';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually, testKubernetes, testNats, testPostgres } from '@windlass/testkit';
 import { startWorker } from '../app.ts';

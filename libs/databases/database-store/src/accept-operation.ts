@@ -12,8 +12,9 @@ import {
   planSpec,
   storageBytes,
 } from '@windlass/database-model';
-import type { Scope } from '@windlass/postgres';
-import { inScope, type Queryable, sql } from '@windlass/postgres/sql';
+import { type Queryable, sql } from '@windlass/postgres/sql';
+import type { Scope } from '@windlass/team-model';
+import { inScope } from '@windlass/team-store/sql';
 import {
   type DatabaseOperation,
   type DatabaseRecord,

@@ -1,7 +1,8 @@
 /** Marks an operation as cancelled, if `canCancel` allows it. The worker then stops it. */
 import { canCancel } from '@windlass/database-model';
-import type { Actor, Postgres, Scope } from '@windlass/postgres';
-import { inScope } from '@windlass/postgres/sql';
+import type { Postgres } from '@windlass/postgres';
+import type { Actor, Scope } from '@windlass/team-model';
+import { inScope } from '@windlass/team-store/sql';
 import type { CancelOutcome } from './contract.ts';
 import { getOperation, getOperationById } from './read-databases.ts';
 import { type OperationRow, operationColumns, toOperationRecord } from './records.ts';

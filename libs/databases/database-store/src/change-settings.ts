@@ -1,5 +1,5 @@
-import type { Actor } from '@windlass/postgres';
 import { empty, type Queryable, sql } from '@windlass/postgres/sql';
+import type { Actor } from '@windlass/team-model';
 import type { DatabaseRecord, DatabaseSettings } from './contract.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 

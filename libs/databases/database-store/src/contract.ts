@@ -18,7 +18,7 @@ import type {
 } from '@windlass/database-model';
 import type { Operation } from '@windlass/database-model/diagnosis';
 import type { LeasedDatabase, LeasedOperation } from '@windlass/database-model/planner';
-import type { Hideable, WriteContext } from '@windlass/postgres';
+import type { Hideable, WriteContext } from '@windlass/team-model';
 
 export const DatabaseStatus = {
   Present: 'present',

@@ -2,8 +2,9 @@
 
 import { newUuid } from '@windlass/base';
 import { type DatabaseSpec, OperationType, storageBytes } from '@windlass/database-model';
-import { isInScope, type Postgres } from '@windlass/postgres';
+import { type Postgres } from '@windlass/postgres';
 import { oneOf, type Queryable, retryRaces, sql, toStrictJson } from '@windlass/postgres/sql';
+import { isInScope } from '@windlass/team-model';
 import {
   type AcceptContext,
   type CreateDatabaseInput,

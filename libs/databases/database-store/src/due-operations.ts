@@ -1,7 +1,8 @@
 /** Finds and counts work that is due, for the sweeper and the metrics. */
 import { DatabaseHealth, Engine, Operator, toResourceKey } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { isInPreview, type Model, oneOf, sql, toInterval } from '@windlass/postgres/sql';
+import { type Model, oneOf, sql, toInterval } from '@windlass/postgres/sql';
+import { isInPreview } from '@windlass/team-store/sql';
 import type { KnownResource } from './contract.ts';
 import { operationDeadline } from './records.ts';
 

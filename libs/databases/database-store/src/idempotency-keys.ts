@@ -1,6 +1,7 @@
 /** Idempotency keys of databases: finds the result of an earlier request with the same key. */
-import { isInScope } from '@windlass/postgres';
+
 import type { Model, Queryable } from '@windlass/postgres/sql';
+import { isInScope } from '@windlass/team-model';
 import {
   type AcceptContext,
   type AcceptedOperation,

@@ -1,7 +1,9 @@
 /** Finds out which database a name or an ID stands for, before the API knows the caller's scope. */
 import { isUuid } from '@windlass/base';
-import type { NameSearch, Postgres, ResourceIdentity, Scope } from '@windlass/postgres';
-import { inScope, type Sql, selectMatches, sql } from '@windlass/postgres/sql';
+import type { Postgres } from '@windlass/postgres';
+import { type Sql, sql } from '@windlass/postgres/sql';
+import type { NameSearch, ResourceIdentity, Scope } from '@windlass/team-model';
+import { inScope, selectMatches } from '@windlass/team-store/sql';
 
 /** The databases that have these names, or had them last. In no order, and in any scope. */
 export function identifyByNames(

@@ -4,17 +4,11 @@
  * elected.
  */
 
-import { systemUserId } from '@windlass/base';
 import type { SpecChange } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import {
-  bindAll,
-  getSqlState,
-  isInPreview,
-  sql,
-  toInterval,
-  toSanitizedJson,
-} from '@windlass/postgres/sql';
+import { bindAll, getSqlState, sql, toInterval, toSanitizedJson } from '@windlass/postgres/sql';
+import { systemUserId } from '@windlass/team-model';
+import { isInPreview } from '@windlass/team-store/sql';
 import type { DatabaseOperation, DatabaseRecord, Leader, PlannedOperation } from './contract.ts';
 import { addOperation } from './open-operation.ts';
 import { recordBackups } from './record-backups.ts';

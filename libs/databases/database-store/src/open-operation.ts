@@ -5,8 +5,8 @@
 
 import { newUuid, newUuidAfter, required } from '@windlass/base';
 import { computeDeadlineMs } from '@windlass/database-model';
-import type { Actor } from '@windlass/postgres';
 import { type Queryable, toInterval, toStrictJson } from '@windlass/postgres/sql';
+import type { Actor } from '@windlass/team-model';
 import type {
   DatabaseOperation,
   DatabaseRecord,

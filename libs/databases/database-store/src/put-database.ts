@@ -11,8 +11,8 @@ import {
   type SpecChange,
   storageBytes,
 } from '@windlass/database-model';
-import type { Scope } from '@windlass/postgres';
 import { lockName, type Queryable, toStrictJson } from '@windlass/postgres/sql';
+import type { Scope } from '@windlass/team-model';
 import {
   holdStorage,
   isFirstWayOut,

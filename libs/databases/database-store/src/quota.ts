@@ -1,6 +1,7 @@
 /** Checks the quotas for databases. They are exact even for concurrent calls. */
-import { toQuotaHolder } from '@windlass/postgres';
+
 import { lockUsers, type Queryable } from '@windlass/postgres/sql';
+import { toQuotaHolder } from '@windlass/team-model';
 import type { AcceptContext, DatabaseRecord, QuotaExceeded } from './contract.ts';
 
 /**

@@ -4,7 +4,8 @@ import {
   getDriver,
   type LoginSecrets,
 } from '@windlass/database-model';
-import type { Scope, Transaction } from '@windlass/postgres';
+import type { Transaction } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
 import type { DatabaseStore } from './store.ts';
 
 type Connection = ConnectionInfo & {

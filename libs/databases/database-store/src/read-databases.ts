@@ -1,28 +1,25 @@
 /** Reads databases and operations. Rows outside the scope are never found. */
 
-import { isUuid, qualifyName, required, splitIdentifier } from '@windlass/base';
+import { isUuid, required } from '@windlass/base';
 import { findDrivers, possibleResourceNames } from '@windlass/database-model';
-import {
-  isInScope,
-  type Page,
-  type PageInput,
-  type Postgres,
-  type Scope,
-} from '@windlass/postgres';
+import { type Page, type PageInput, type Postgres } from '@windlass/postgres';
 import {
   afterUuid,
-  byShortName,
-  contains,
-  inScope,
   limitBytes,
-  listInScope,
   type Queryable,
-  type ScopedList,
   type Sql,
-  selectShortName,
   sql,
   toPage,
 } from '@windlass/postgres/sql';
+import { isInScope, qualifyName, type Scope, splitIdentifier } from '@windlass/team-model';
+import {
+  byShortName,
+  contains,
+  inScope,
+  listInScope,
+  type ScopedList,
+  selectShortName,
+} from '@windlass/team-store/sql';
 import type {
   DatabaseFilter,
   DatabaseOperation,

@@ -7,8 +7,10 @@ import {
   synchronousReplicasMin,
 } from '@windlass/database-model';
 import { archivingGraceMs, type Downtime } from '@windlass/database-model/diagnosis';
-import type { FilteredScope, Postgres, Scope } from '@windlass/postgres';
-import { inFilter, inScope, isInPreview, sql, toInterval } from '@windlass/postgres/sql';
+import type { Postgres } from '@windlass/postgres';
+import { sql, toInterval } from '@windlass/postgres/sql';
+import type { FilteredScope, Scope } from '@windlass/team-model';
+import { inFilter, inScope, isInPreview } from '@windlass/team-store/sql';
 import type { DatabaseOperation, DatabaseRecord, DatabaseWithOperations } from './contract.ts';
 import {
   type DatabaseRow,

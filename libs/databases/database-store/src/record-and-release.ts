@@ -13,7 +13,6 @@ import { isRejection, operationCodes } from '@windlass/database-model/operation-
 import type { DatabaseUpdate, OperationProgress } from '@windlass/database-model/planner';
 import type { Postgres } from '@windlass/postgres';
 import {
-  auditFailures,
   empty,
   type Queryable,
   sql,
@@ -21,6 +20,7 @@ import {
   toSanitizedJson,
   truncateMessage,
 } from '@windlass/postgres/sql';
+import { auditFailures } from '@windlass/team-store/sql';
 import type { DatabaseLease, DatabaseOperation, OperationStep } from './contract.ts';
 import { finishTest, withTestResult } from './finish-restore-test.ts';
 import { listUnsettled } from './open-operation.ts';

@@ -1,7 +1,7 @@
 /** Schedules and starts restore tests. Read next: finish-restore-test.ts. */
-import { shortName, systemUserId } from '@windlass/base';
+
 import { OperationType, type RestoreTestResult } from '@windlass/database-model';
-import type { Actor, Postgres } from '@windlass/postgres';
+import type { Postgres } from '@windlass/postgres';
 import {
   lockName,
   type Queryable,
@@ -10,6 +10,8 @@ import {
   toSanitizedJson,
   truncateMessage,
 } from '@windlass/postgres/sql';
+import type { Actor } from '@windlass/team-model';
+import { shortName, systemUserId } from '@windlass/team-model';
 import { lockDatabase } from './accept-operation.ts';
 import type {
   AcceptedOperation,

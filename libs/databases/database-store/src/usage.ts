@@ -7,7 +7,8 @@ import {
   Operator,
 } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { isInPreview, sql, toSanitizedJson } from '@windlass/postgres/sql';
+import { sql, toSanitizedJson } from '@windlass/postgres/sql';
+import { isInPreview } from '@windlass/team-store/sql';
 import type { DatabaseRecord } from './contract.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 

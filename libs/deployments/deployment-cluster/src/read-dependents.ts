@@ -2,7 +2,7 @@
  * Reads the dependent objects of one deployment, such as its Service and its Ingress. A "row" is the
  * description of one such kind in deployment-model's table `dependentRows`.
  */
-import { shortName } from '@windlass/base';
+
 import {
   type ClusterState,
   type DependentRow,
@@ -14,6 +14,7 @@ import {
 } from '@windlass/deployment-model';
 import { findObject, formatSelector, type KubeClient, KubeError } from '@windlass/kube';
 import type { KubeObject } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { ignoreUnusedKind, type NamespaceScope, resources } from './resources.ts';
 
 /** The objects of each kind that was read. A kind that wasn't read is absent. */

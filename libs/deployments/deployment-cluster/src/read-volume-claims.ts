@@ -1,4 +1,3 @@
-import { shortName } from '@windlass/base';
 import {
   type DeploymentNames,
   type DeploymentSpec,
@@ -9,6 +8,7 @@ import {
 } from '@windlass/deployment-model';
 import { deployments, type KubeClient, persistentVolumeClaims, pods } from '@windlass/kube';
 import type { Deployment } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import type { NamespaceScope } from './resources.ts';
 
 type Sources = {

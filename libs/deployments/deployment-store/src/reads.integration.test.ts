@@ -1,5 +1,7 @@
-import type { Journal, Page, PageInput, Scope } from '@windlass/postgres';
+import type { Page, PageInput } from '@windlass/postgres';
 import { alice, bob, everything, firstPage } from '@windlass/postgres/testing';
+import type { Scope } from '@windlass/team-model';
+import type { Journal } from '@windlass/team-store';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { DeploymentFilter, RequestFilter } from './requests/requests.ts';

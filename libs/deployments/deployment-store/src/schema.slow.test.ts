@@ -7,7 +7,7 @@ import {
   RequestType,
   RevisionStatus,
 } from '@windlass/deployment-model';
-import { createJournal } from '@windlass/postgres';
+import { createJournal } from '@windlass/team-store';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {

@@ -1,5 +1,6 @@
 /** A lock as the API shows it. Fields are copied one by one, so that no session ID is exposed. */
-import { formatAge, formatCount, formatNumber, shortenUserName } from '@windlass/base';
+import { formatAge, formatCount, formatNumber } from '@windlass/base';
+import { shortenUserName } from '@windlass/team-model';
 
 export type Mode = 'exclusive' | 'shared' | 'semaphore';
 

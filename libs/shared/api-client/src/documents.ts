@@ -1,5 +1,6 @@
 /** A deployment as a document of `windlass apply`. The CLI and the console show the same one. */
-import { isObject, shortName } from '@windlass/base';
+import { isObject } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import type { Schemas } from './calls.ts';
 
 /** Replaces each variable that names a database, in all containers. */

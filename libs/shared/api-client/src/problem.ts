@@ -1,5 +1,6 @@
 /** The errors that a call can throw. */
-import { describeLargeLogin, type NextStep, readBody } from '@windlass/base';
+import { describeLargeLogin, readBody } from '@windlass/base';
+import { type NextStep } from '@windlass/diagnosis';
 
 /** Enough for a page of 200 large specs. Streams have a limit for each event instead. */
 export const RESPONSE_BYTES_MAX = 64 * 2 ** 20;

@@ -1,6 +1,8 @@
 /** Turns a next step into the arguments of `windlass`, for the command line and the console. */
-import { type NextStep, shortName, splitIdentifier } from '@windlass/base';
+
+import { shortName, splitIdentifier } from '@windlass/team-model';
 import type { Diagnosis } from './diagnosis.ts';
+import { type NextStep } from './next-step.ts';
 
 /** What a step without a `target` is about. */
 export type StepSubject = Pick<Diagnosis, 'kind' | 'name' | 'namespace' | 'scope'>;

@@ -1,5 +1,6 @@
 /** Problems of Windlass itself, and of the servers that it depends on. */
-import { formatAge, formatCount, formatIdentifier } from '@windlass/base';
+import { formatAge, formatCount } from '@windlass/base';
+import { formatIdentifier } from '@windlass/team-model';
 import {
   type Diagnosis,
   type Finding,

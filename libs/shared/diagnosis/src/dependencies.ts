@@ -1,5 +1,6 @@
 /** What the models of databases and deployments tell each other about an outage. See ADR 0099. */
-import { formatNames, shortName } from '@windlass/base';
+import { formatNames } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import type { Dependant, Diagnosis, Resource } from './diagnosis.ts';
 
 /** The current or last time that a database didn't accept connections. */

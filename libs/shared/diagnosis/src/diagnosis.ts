@@ -2,18 +2,17 @@
  * What /overview and /why report about one resource. The texts have ages, such as `14 min`, and no
  * time of day, because the API doesn't know the reader's time zone.
  */
+
+import { formatAge, formatNumber } from '@windlass/base';
 import {
   acceptRiskRole,
   databaseOperationRoles,
-  formatAge,
-  formatNumber,
   includesRole,
-  type NextStep,
   routeRoles,
-  type StepAction,
   shortName,
   type TeamRole,
-} from '@windlass/base';
+} from '@windlass/team-model';
+import { type NextStep, type StepAction } from './next-step.ts';
 import type { DiagnosisState } from './states.ts';
 import type { Tile } from './tile.ts';
 

@@ -1,6 +1,7 @@
 /** What the overview reports after the PostgreSQL database of Windlass was restored or lost. */
-import { formatCount, type NextStep } from '@windlass/base';
+import { formatCount } from '@windlass/base';
 import { type Diagnosis, type Finding, formatSince, runbook, toDiagnosis } from './diagnosis.ts';
+import { type NextStep } from './next-step.ts';
 
 /** Nothing is left to repair, so the warning expires. The audit trail keeps the details. */
 export const restoreShownMs = 3_600_000;

@@ -1,5 +1,5 @@
 /** Converts errors for callers: RFC 9457 problem documents, gRPC statuses and exit codes. */
-import type { NextStep } from '@windlass/base';
+import type { NextStep } from '@windlass/diagnosis';
 import { ExitCode } from './exit-codes.ts';
 import { GrpcStatus } from './grpc.ts';
 import { type ErrorCode, getErrorEntry } from './registry.ts';

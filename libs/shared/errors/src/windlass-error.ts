@@ -1,4 +1,4 @@
-import type { NextStep } from '@windlass/base';
+import type { NextStep } from '@windlass/diagnosis';
 import { type ErrorCode, getErrorEntry } from './registry.ts';
 
 /** A problem with one field of the request. */

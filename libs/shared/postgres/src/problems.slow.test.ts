@@ -1,12 +1,17 @@
 /** Servers that respond, but that Windlass can't work with. */
 import { eventually, testPostgres } from '@windlass/testkit';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { bindAll } from './bind.ts';
 import { newestMigration } from './check-usable.ts';
 import type { Postgres } from './connect.ts';
-import { createJournal } from './journal/journal.ts';
 import { migrate } from './migrate/index.ts';
 import { type Problem, problems } from './problems.ts';
 import { connectForTest, quietLog } from './testing/test-database.ts';
+
+function createStore(postgres: Postgres) {
+  const write = async ({ prisma }: Postgres) => prisma.$executeRaw`DELETE FROM activity`;
+  return { ping: postgres.ping, ...bindAll(postgres, { write }) };
+}
 
 /** The name of the database, and of a user who isn't a superuser. */
 let name: string;
@@ -57,8 +62,8 @@ it('works for an owner with a schema of its own, once all migrations are applied
 it('names a missing privilege', async () => {
   await runMigrations();
   await sql(`REVOKE INSERT, DELETE ON activity FROM ${name}`);
-  const journal = createJournal(await connect());
-  for (const call of [journal.ping, () => journal.prune(0)]) {
+  const store = createStore(await connect());
+  for (const call of [store.ping, store.write]) {
     await expect(call()).rejects.toMatchObject(outage(problems.notPermitted));
   }
 });
@@ -71,12 +76,12 @@ it('reports a read-only server, and reconnects once the address leads to a prima
   await setReadOnly(false);
   await runMigrations();
   await setReadOnly(true);
-  const journal = createJournal(await connect());
-  await expect(journal.prune(0)).rejects.toMatchObject(outage(problems.readOnly));
-  await expect(journal.ping()).rejects.toMatchObject(outage(problems.readOnly));
+  const store = createStore(await connect());
+  await expect(store.write()).rejects.toMatchObject(outage(problems.readOnly));
+  await expect(store.ping()).rejects.toMatchObject(outage(problems.readOnly));
   // Open sessions stay read-only, as they would on a standby.
   await setReadOnly(false);
-  await eventually(journal.ping);
+  await eventually(store.ping);
 });
 
 it.each<[keyof typeof problems, string, () => unknown]>([

@@ -5,7 +5,7 @@
 
 import { bindAll } from './bind.ts';
 import type { Postgres } from './connect.ts';
-import type { SubjectKind } from './journal/contract.ts';
+import type { SubjectKind } from './contract.ts';
 import { type Sql, sql, toInterval } from './query.ts';
 import { toSanitizedJson } from './text.ts';
 

@@ -5,7 +5,7 @@ import { bindMigrationAwareSqlAdapterFactory, ColumnTypeEnum } from '@prisma/dri
 import { SchemaEngine } from '@prisma/schema-engine-wasm';
 import { Pool, type QueryConfig } from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ActivityType, SubjectKind } from './journal/contract.ts';
+import { SubjectKind } from './contract.ts';
 import { openTestDatabase, type TestDatabase } from './testing/test-database.ts';
 
 let db: TestDatabase;
@@ -38,7 +38,6 @@ describe('checks', () => {
   it.each([
     ['activity_kind_check', SubjectKind],
     ['idempotency_keys_kind_check', SubjectKind],
-    ['activity_type_check', ActivityType],
     ['audit_log_role_check', { user: 'user', admin: 'admin' }],
   ])('%s allows the values of its type and no others', async (name, values) => {
     expect(await db.allowedBy(name)).toEqual(new Set(Object.values<string>(values)));

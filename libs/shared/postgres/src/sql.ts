@@ -14,17 +14,6 @@ export { fromJson, type OuterJoined, oneOf } from './column-values.ts';
 export { getSqlState } from './errors.ts';
 export type * as Model from './generated/client.ts';
 export type { RawQueryable } from './hot-path.ts';
-export { auditFailures } from './journal/audit-failures.ts';
-export { formatAuditDetail } from './journal/journal.ts';
-export { deleteInBatches } from './journal/prune.ts';
-export {
-  byShortName,
-  contains,
-  hasName,
-  listInScope,
-  type ScopedList,
-  selectShortName,
-} from './list-in-scope.ts';
 export { lockName, lockUsers } from './locks.ts';
 export { afterNumber, afterUuid, dropOverflow, limitBytes, toPage } from './pages.ts';
 export { periodicChecks } from './periodic-checks.ts';
@@ -40,6 +29,5 @@ export {
   toInterval,
 } from './query.ts';
 export { catchUpActions, isKnownRequest } from './recovery.ts';
-export { inFilter, inScope, isInPreview } from './scope.ts';
-export { selectMatches } from './search-by-name.ts';
+export { listServerRisks } from './server-risks.ts';
 export { toSanitizedJson, toStrictJson, truncateMessage } from './text.ts';

@@ -16,8 +16,8 @@ export const Kind = {
 } as const;
 export type Kind = (typeof Kind)[keyof typeof Kind];
 
-/** The folders of `libs`: the four systems, and the code that they share. */
-export const libraryFolders = ['deployments', 'databases', 'locks', 'streams', 'shared'];
+/** The folders of `libs`: the four systems, their teams, and the code that they share. */
+export const libraryFolders = ['deployments', 'databases', 'locks', 'streams', 'teams', 'shared'];
 
 const libraries = [Kind.Base, Kind.Pure, Kind.Library, Kind.Proto] as const;
 
@@ -60,9 +60,14 @@ export function getImportRules(projects: readonly Project[]): Rule[] {
     ...kindRules,
     ...projects.flatMap((project) => getDeclarationRules(project, projects)),
     forbid(
-      'a library may only import its own system and libs/shared',
+      'a library may only import its own system, libs/teams and libs/shared',
       { path: '^(libs/[^/]+)/' },
-      { path: '^libs/', pathNot: '^($1|libs/shared)/' },
+      { path: '^libs/', pathNot: '^($1|libs/teams|libs/shared)/' },
+    ),
+    forbid(
+      "of the libraries, only those of deployments and databases may use the teams' store",
+      { path: '^libs/(locks|streams|shared)/' },
+      { path: '^libs/teams/', pathNot: inside(Kind.Pure) },
     ),
     forbid(
       'a pure package may only import types from Node.js and npm, except for zlib and protobuf',

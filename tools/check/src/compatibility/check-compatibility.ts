@@ -40,7 +40,11 @@ function restFindings(root: string, baseline: string): readonly Finding[] {
   const args = ['tool', 'oasdiff', 'changelog', '--format=json', ...documents];
   const { stdout, failure } = runTool(root, oasdiffFolder, 'go', args);
   if (failure !== null) return [{ path: openApiFile, line: null, message: failure }];
-  const read = (folder: string) => readFileSync(join(folder, changelogFile), 'utf8');
-  const messages = findUnannounced(JSON.parse(stdout), { before: read(baseline), now: read(root) });
+  const changelogs = { before: readChangelog(baseline), now: readChangelog(root) };
+  const messages = findUnannounced(JSON.parse(stdout), changelogs);
   return messages.map((message) => ({ path: openApiFile, line: null, message }));
+}
+
+function readChangelog(folder: string): string {
+  return readFileSync(join(folder, changelogFile), 'utf8');
 }

@@ -1,6 +1,6 @@
 /** The scenes for previews. */
 import type { Schemas } from '@windlass/api-client';
-import type { TeamRole } from '@windlass/base';
+import type { TeamRole } from '@windlass/team-model';
 import { ago, deployments } from './deployments.ts';
 import { list, me, type Responses } from './responses.ts';
 import type { Scene } from './scene.ts';

@@ -3,7 +3,7 @@
 import { pause } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
-import { isInScope, type Scope } from '@windlass/postgres';
+import { isInScope, type Scope } from '@windlass/team-model';
 import type { Log } from '@windlass/telemetry';
 import { type Caller, getCurrentScope } from '../http/caller.ts';
 import { isPreviewClosed, type PreviewReader, previewClosed } from '../use-cases/open-preview.ts';

@@ -1,6 +1,9 @@
 /** The caller, as the rest of the API sees it. Read next: ../../tenancy/authentication/guard.ts, which sets it. */
-import { type TeamRole, unmapIpv4 } from '@windlass/base';
-import type { Actor, Role, Scope, TeamNamespace } from '@windlass/postgres';
+
+import { unmapIpv4 } from '@windlass/base';
+import type { Actor, Role, Scope } from '@windlass/team-model';
+import { type TeamRole } from '@windlass/team-model';
+import type { TeamNamespace } from '@windlass/team-store';
 import type { FastifyRequest } from 'fastify';
 
 /** A viewer reads what an admin reads, except credentials; see ../../tenancy/authorization/roles.ts. */

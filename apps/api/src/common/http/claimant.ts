@@ -1,5 +1,5 @@
 /** Decides whose slots a request uses. Read next: slots.ts. */
-import { getShare } from '@windlass/base';
+import { getShare } from '@windlass/team-model';
 import type { Caller } from './caller.ts';
 
 /** A slot counts towards all three. */

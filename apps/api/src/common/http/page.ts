@@ -1,7 +1,8 @@
 /** Pages of lists: their query and schema, and how one is read from a store. */
-import { userIdBytesMax, userIdForm, userIdPattern } from '@windlass/base';
+
 import { WindlassError } from '@windlass/errors';
-import { type Page, type PageInput, pageBytesMax, type Scope } from '@windlass/postgres';
+import { type Page, type PageInput, pageBytesMax } from '@windlass/postgres';
+import { type Scope, userIdBytesMax, userIdForm, userIdPattern } from '@windlass/team-model';
 import { type TProperties, Type } from 'typebox';
 import { type Caller, type CallerTeams, toScope } from './caller.ts';
 import { type CursorBinding, cursorLengthMax, decodeCursor, encodeCursor } from './cursor.ts';

@@ -1,5 +1,5 @@
 /** What a request is about. Read next: ../../tenancy/authorization/find-target.ts, which finds it. */
-import type { ResourceIdentity } from '@windlass/postgres';
+import type { ResourceIdentity } from '@windlass/team-model';
 import { chooseNamespace } from '../use-cases/names.ts';
 
 export type Target = {

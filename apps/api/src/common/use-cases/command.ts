@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { canonicalJson } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import type { WriteContext } from '@windlass/postgres';
+import type { WriteContext } from '@windlass/team-model';
 import { currentTraceparent } from '@windlass/telemetry';
 import { type Caller, toActor, toScope } from '../http/caller.ts';
 import type { FileTurn } from './file-turn.ts';

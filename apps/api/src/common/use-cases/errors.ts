@@ -1,6 +1,7 @@
 /** The errors that are the same for deployments and databases. */
-import { shortName } from '@windlass/base';
+
 import { type FieldProblem, WindlassError } from '@windlass/errors';
+import { shortName } from '@windlass/team-model';
 
 export function payloadMismatch(): WindlassError {
   const detail = 'This request ID was already used with a different payload.';

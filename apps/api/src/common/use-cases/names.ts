@@ -1,8 +1,9 @@
 /** The rules for names and namespaces, which deployments and databases share. */
 
-import { isUuid, qualifyName, splitIdentifier } from '@windlass/base';
+import { isUuid } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import type { Scope } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
+import { qualifyName, splitIdentifier } from '@windlass/team-model';
 import type { Caller } from '../http/caller.ts';
 
 /**

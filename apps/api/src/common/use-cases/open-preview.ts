@@ -1,6 +1,6 @@
 /** Long-running requests check their preview again, because its namespace goes to the next one. */
 import { WindlassError } from '@windlass/errors';
-import type { PreviewRecord } from '@windlass/postgres';
+import type { PreviewRecord } from '@windlass/team-store';
 import type { Caller } from '../http/caller.ts';
 
 type PreviewState = Pick<PreviewRecord, 'state' | 'createdAt'>;

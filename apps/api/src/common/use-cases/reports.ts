@@ -1,7 +1,7 @@
 import type { Change, Diagnosis, PartReport, Resource } from '@windlass/diagnosis';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
-import type { FilteredScope, Scope } from '@windlass/postgres';
+import type { FilteredScope, Scope } from '@windlass/team-model';
 
 export type Problem = Pick<Diagnosis, 'kind' | 'name' | 'namespace' | 'severity'> & {
   /** The database that explains it. Unset if another problem of the resource is as severe. */

@@ -1,7 +1,7 @@
 /** The body of an adoption. */
 
-import { userIdBytesMax, userIdForm, userIdPattern } from '@windlass/base';
 import { resourceNameLengthMax } from '@windlass/database-model';
+import { userIdBytesMax, userIdForm, userIdPattern } from '@windlass/team-model';
 import { type Static, Type } from 'typebox';
 import { label, reference } from '../../common/http/schemas/primitives.ts';
 import { engineSchema } from './fields.ts';

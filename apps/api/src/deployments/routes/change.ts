@@ -1,6 +1,6 @@
 /** Changes a deployment with a merge patch, or deletes it. */
 
-import { previewDeletionRole } from '@windlass/base';
+import { previewDeletionRole } from '@windlass/team-model';
 import type { FastifyRequest } from 'fastify';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import { parseCommand } from '../../common/http/parse-command.ts';

@@ -1,7 +1,7 @@
 /** POST /api/v1/deployments/:id/scale, /restart, /pause, /resume and /rollback */
 
-import { acceptRiskRole } from '@windlass/base';
 import { Operation } from '@windlass/deployment-model';
+import { acceptRiskRole } from '@windlass/team-model';
 import { type TUnsafe, Type } from 'typebox';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import { parseCommand } from '../../common/http/parse-command.ts';

@@ -1,7 +1,8 @@
 /** Dead letters in responses, and the result of a replay. */
-import { teamRoles } from '@windlass/base';
+
 import { getReplayRole } from '@windlass/deployment-model';
 import type { DeadLetterRecord } from '@windlass/deployment-store';
+import { teamRoles } from '@windlass/team-model';
 import { type Static, Type } from 'typebox';
 import type { CallerTeams } from '../../common/http/caller.ts';
 import { pageSchema } from '../../common/http/page.ts';

@@ -2,7 +2,7 @@
  * Logs failed logins, so that attempts to guess or forge an identity leave a trace. They aren't in the
  * audit trail, because they belong to no user.
  */
-import { escapeInvisible, userIdBytesMax } from '@windlass/base';
+import { escapeInvisible, userIdBytesMax } from '@windlass/team-model';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { createRateCheck, outsidersMax, perUserMax } from '../../audit/rate-check.ts';
 

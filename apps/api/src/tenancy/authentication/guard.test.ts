@@ -1,8 +1,9 @@
-import { required, type TeamRole } from '@windlass/base';
+import { required } from '@windlass/base';
 import { parseSettings } from '@windlass/config';
 import { createHttpServer } from '@windlass/http';
 import { createHealth } from '@windlass/lifecycle';
-import type { PreviewRecord } from '@windlass/postgres';
+import { type TeamRole } from '@windlass/team-model';
+import type { PreviewRecord } from '@windlass/team-store';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
 import { type Caller, getCurrentScope } from '../../common/http/caller.ts';

@@ -3,8 +3,9 @@
  * peers may send it; see trusted-proxies.ts.
  */
 import type { IncomingHttpHeaders } from 'node:http';
-import { parseNameList, parseUserId } from '@windlass/base';
+import { parseNameList } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
+import { parseUserId } from '@windlass/team-model';
 import type { FastifyRequest } from 'fastify';
 import { type Authenticate, getClientAddress, type Identity } from '../../common/http/caller.ts';
 import { type RoleSettings, resolveRole } from '../authorization/roles.ts';

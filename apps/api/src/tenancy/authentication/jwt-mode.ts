@@ -1,5 +1,6 @@
 /** JWT mode: a bearer token (RFC 6750) from one of the issuers in issuers.ts. */
-import { parseUserId, required } from '@windlass/base';
+
+import { required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { KubeClient } from '@windlass/kube';
 import { type Lifetime, runLoop } from '@windlass/lifecycle';
@@ -12,6 +13,7 @@ import {
   readClaims,
   unknownIssuer,
 } from '@windlass/oidc';
+import { parseUserId } from '@windlass/team-model';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyRequest } from 'fastify';
 import type { JWTPayload } from 'jose';

@@ -7,7 +7,7 @@
  *
  * Handlers, the counting of a preview's changes and the audit trail all use that result.
  */
-import type { PreviewStore } from '@windlass/postgres';
+import type { PreviewStore } from '@windlass/team-store';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Caller } from '../../common/http/caller.ts';
 import type { Target } from '../../common/http/target.ts';

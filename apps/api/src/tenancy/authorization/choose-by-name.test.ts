@@ -1,4 +1,4 @@
-import { splitIdentifier } from '@windlass/base';
+import { splitIdentifier } from '@windlass/team-model';
 import { expect, it } from 'vitest';
 import { chooseByName } from './choose-by-name.ts';
 

@@ -4,7 +4,7 @@
  * A resource is stored under the name that it was created with: `web`, which is global, or
  * `web.shop`. A namespace has only one of the two at a time, and both forms find it.
  */
-import type { ResourceIdentity } from '@windlass/postgres';
+import type { ResourceIdentity } from '@windlass/team-model';
 import type { Target } from '../../common/http/target.ts';
 import type { WrittenTarget } from './declaration.ts';
 

@@ -5,18 +5,17 @@
  * resource is outside their scope, and the route responds as if it didn't exist. That scope is also
  * narrowed to the required role, and every query applies it. So a wrong target gives no role.
  */
+
+import { fail, ok, type Result } from '@windlass/base';
+import { WindlassError } from '@windlass/errors';
 import {
   chooseHigherRole,
-  fail,
-  ok,
   qualifyName,
-  type Result,
   shortName,
   splitIdentifier,
   type TeamRole,
-} from '@windlass/base';
-import { WindlassError } from '@windlass/errors';
-import type { PreviewRecord } from '@windlass/postgres';
+} from '@windlass/team-model';
+import type { PreviewRecord } from '@windlass/team-store';
 import { type Caller, type CallerTeams, toReadScope } from '../../common/http/caller.ts';
 import type { Target } from '../../common/http/target.ts';
 import { nameLeftOver } from '../../common/use-cases/errors.ts';

@@ -8,7 +8,8 @@
  *
  * Read next: authorize.ts, the hook that applies it.
  */
-import { assert, isObject, splitIdentifier, type TeamRole } from '@windlass/base';
+import { assert, isObject } from '@windlass/base';
+import { splitIdentifier, type TeamRole } from '@windlass/team-model';
 import type { FastifyContextConfig, FastifyRequest, RouteOptions } from 'fastify';
 
 export type Declaration = {

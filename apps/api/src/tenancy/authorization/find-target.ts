@@ -1,8 +1,14 @@
 /** Finds the resource and the namespace that a request is about. Read next: decide.ts. */
-import { isUuid, listNameForms, shortName, splitIdentifier } from '@windlass/base';
+import { isUuid } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { RequestStore } from '@windlass/deployment-store';
-import { isInScope, type ResourceIdentity } from '@windlass/postgres';
+import {
+  isInScope,
+  listNameForms,
+  type ResourceIdentity,
+  shortName,
+  splitIdentifier,
+} from '@windlass/team-model';
 import { type Caller, toReadScope } from '../../common/http/caller.ts';
 import type { Target } from '../../common/http/target.ts';
 import { type Candidates, chooseByName } from './choose-by-name.ts';

@@ -1,6 +1,7 @@
 /** Determines who is an admin or a viewer. */
-import type { TeamRole } from '@windlass/base';
+
 import { WindlassError } from '@windlass/errors';
+import type { TeamRole } from '@windlass/team-model';
 import type { Caller, CallerRole } from '../../common/http/caller.ts';
 
 /** These settings are documented in config.ts. */

@@ -1,6 +1,7 @@
 /** Applies a member's roles to one request. Read next: decide.ts. */
-import { describeMissingRole, includesRole, type TeamRole } from '@windlass/base';
+
 import { WindlassError } from '@windlass/errors';
+import { describeMissingRole, includesRole, type TeamRole } from '@windlass/team-model';
 import type { Caller, CallerTeams } from '../../common/http/caller.ts';
 
 /**

@@ -2,9 +2,17 @@
  * Searches the caller's namespaces for a name, and checks in advance what they want to do with it.
  * The other routes never search: for them, a plain name is the resource that was created with it.
  */
-import { isUuid, qualifyName, shortName, splitIdentifier, type TeamRole } from '@windlass/base';
+import { isUuid } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import { isInScope, type ResourceIdentity, type Scope } from '@windlass/postgres';
+import {
+  isInScope,
+  qualifyName,
+  type ResourceIdentity,
+  type Scope,
+  shortName,
+  splitIdentifier,
+  type TeamRole,
+} from '@windlass/team-model';
 import type { FastifyRequest } from 'fastify';
 import { type Caller, toScope } from '../../common/http/caller.ts';
 import { chooseNamespace } from '../../common/use-cases/names.ts';

@@ -1,5 +1,5 @@
 /** GET /api/v1/names/:identifier. Read next: resolve-name.ts. */
-import { teamRoles } from '@windlass/base';
+import { teamRoles } from '@windlass/team-model';
 import { type Static, Type } from 'typebox';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import {

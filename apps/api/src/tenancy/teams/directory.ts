@@ -1,7 +1,7 @@
 /** Keeps the teams in memory, so that a request needs no query for them. */
 import { WindlassError } from '@windlass/errors';
 import { type Loop, withDeadline } from '@windlass/lifecycle';
-import type { TeamStore } from '@windlass/postgres';
+import type { TeamStore } from '@windlass/team-store';
 import type { CallerTeams, Identity } from '../../common/http/caller.ts';
 import {
   buildMembership,

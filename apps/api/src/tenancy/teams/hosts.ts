@@ -1,7 +1,8 @@
 /** Keeps a team's Ingresses and certificates off the hosts of other teams, and off our own. */
-import { includesRole } from '@windlass/base';
+
 import { listCertificateNames } from '@windlass/deployment-cluster';
-import type { TeamNamespace } from '@windlass/postgres';
+import { includesRole } from '@windlass/team-model';
+import type { TeamNamespace } from '@windlass/team-store';
 import type { Caller } from '../../common/http/caller.ts';
 import type { ApiSettings } from '../../config.ts';
 

@@ -1,7 +1,9 @@
 /** Who is in which team's namespace. Pure. Read next: directory.ts, which keeps this up to date. */
-import { chooseHigherRole, compareText, type TeamRole } from '@windlass/base';
+
+import { compareText } from '@windlass/base';
 import { isReservedNamespace, type SafetyPolicy } from '@windlass/deployment-model';
-import type { TeamNamespace } from '@windlass/postgres';
+import { chooseHigherRole, type TeamRole } from '@windlass/team-model';
+import type { TeamNamespace } from '@windlass/team-store';
 import type { CallerTeams, Identity } from '../../common/http/caller.ts';
 
 export type NamespaceRules = Pick<SafetyPolicy, 'namespacesAllowed' | 'ownNamespace'>;

@@ -1,7 +1,8 @@
 /** GET /api/v1/me and /api/v1/namespaces/:namespace */
-import { formatNames, omitUndefined, required, teamRoles } from '@windlass/base';
+import { formatNames, omitUndefined, required } from '@windlass/base';
 import { isReservedNamespace, matchesAny } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
+import { teamRoles } from '@windlass/team-model';
 import { type Static, Type } from 'typebox';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import type { Caller } from '../../common/http/caller.ts';

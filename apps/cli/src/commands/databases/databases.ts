@@ -1,7 +1,12 @@
 /** `db`: starts an operation, and waits for it to finish. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { databaseOperationRoles, formatIdentifier, routeRoles, shortName } from '@windlass/base';
+import {
+  databaseOperationRoles,
+  formatIdentifier,
+  routeRoles,
+  shortName,
+} from '@windlass/team-model';
 import { fromOperationCode } from '../../exit-codes.ts';
 import { Failure } from '../../failure.ts';
 import type { View } from '../../output.ts';

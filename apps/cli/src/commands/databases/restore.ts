@@ -1,6 +1,6 @@
 /** `db restore` */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { splitIdentifier } from '@windlass/base';
+import { splitIdentifier } from '@windlass/team-model';
 import { Failure } from '../../failure.ts';
 import type { Session } from '../../session.ts';
 import { defined, fetchDatabase, inNamespace, resolveName, withId } from '../names.ts';

@@ -1,6 +1,7 @@
 /** `db verify` and `db schedule-verify`. The server runs the test, and deletes its copy. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatCount, formatIdentifier, routeRoles } from '@windlass/base';
+import { formatCount } from '@windlass/base';
+import { formatIdentifier, routeRoles } from '@windlass/team-model';
 import { Failure } from '../../failure.ts';
 import type { Session } from '../../session.ts';
 import { resolveName, withId } from '../names.ts';

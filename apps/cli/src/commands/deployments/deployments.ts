@@ -1,7 +1,12 @@
 /** The commands that change one deployment, and those for dead letters. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, previewDeletionRole, routeRoles, type TeamRole } from '@windlass/base';
+import {
+  formatIdentifier,
+  previewDeletionRole,
+  routeRoles,
+  type TeamRole,
+} from '@windlass/team-model';
 import { fromOperationCode } from '../../exit-codes.ts';
 import { Failure, isProblem, orNull } from '../../failure.ts';
 import type { View } from '../../output.ts';

@@ -1,7 +1,7 @@
 /** Sets the image of the main container, and of the other containers that have the same image. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
+import { formatIdentifier } from '@windlass/team-model';
 import { Failure, orNull } from '../../failure.ts';
 import type { Session } from '../../session.ts';
 import { commandLine } from '../../text/next-steps.ts';

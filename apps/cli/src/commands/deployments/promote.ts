@@ -1,7 +1,7 @@
 /** `promote`: deploys the image that runs in one namespace or context to another. */
 
 import { bodyOf } from '@windlass/api-client';
-import { formatIdentifier, routeRoles, shortName } from '@windlass/base';
+import { formatIdentifier, routeRoles, shortName } from '@windlass/team-model';
 import { parseNamespace } from '../../config.ts';
 import { Failure, orNull, toFailure } from '../../failure.ts';
 import { type Session, withSession } from '../../session.ts';

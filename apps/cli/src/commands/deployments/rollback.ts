@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, routeRoles } from '@windlass/base';
+import { formatIdentifier, routeRoles } from '@windlass/team-model';
 import { Failure } from '../../failure.ts';
 import type { Session } from '../../session.ts';
 import { commandLine } from '../../text/next-steps.ts';

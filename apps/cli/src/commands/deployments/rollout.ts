@@ -1,8 +1,8 @@
 /** Waits for a change of a deployment, and explains it if it fails. */
 
 import { bodyOf, type Schemas, type WaitedRequest } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
 import { listOperations } from '@windlass/deployment-model/operations';
+import { formatIdentifier } from '@windlass/team-model';
 import { Failure } from '../../failure.ts';
 import type { View } from '../../output.ts';
 import type { Session } from '../../session.ts';

@@ -1,8 +1,9 @@
 /** `--soak`: keeps checking deployments after their rollout, to catch failures that come later. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatAge, formatIdentifier, pause } from '@windlass/base';
+import { formatAge, pause } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
+import { formatIdentifier } from '@windlass/team-model';
 import { Failure, toFailure } from '../../failure.ts';
 import type { Session } from '../../session.ts';
 import { commandLine } from '../../text/next-steps.ts';

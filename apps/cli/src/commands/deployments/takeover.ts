@@ -1,7 +1,8 @@
 /** `takeover`: adopts the Deployments of an installation whose records are lost. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ApiProblem, bodyOf, type Schemas } from '@windlass/api-client';
-import { formatCount, shortName } from '@windlass/base';
+import { formatCount } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { findWorstCode } from '../../exit-codes.ts';
 import { Failure } from '../../failure.ts';
 import type { View } from '../../output.ts';

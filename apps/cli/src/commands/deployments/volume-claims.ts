@@ -1,6 +1,7 @@
 /** Before deployments are deleted, says which volume claims go with them, and which stay. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, mapConcurrently } from '@windlass/base';
+import { mapConcurrently } from '@windlass/base';
+import { formatIdentifier } from '@windlass/team-model';
 import type { Session } from '../../session.ts';
 import { REQUESTS_AT_ONCE_MAX } from '../names.ts';
 

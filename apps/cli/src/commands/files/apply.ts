@@ -5,7 +5,8 @@
  */
 
 import { bodyOf } from '@windlass/api-client';
-import { raceDeadline, required, routeRoles } from '@windlass/base';
+import { raceDeadline, required } from '@windlass/base';
+import { routeRoles } from '@windlass/team-model';
 import { combineFailures, Failure } from '../../failure.ts';
 import type { View } from '../../output.ts';
 import type { Session } from '../../session.ts';

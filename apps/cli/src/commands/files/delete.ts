@@ -1,7 +1,8 @@
 /** `delete -f`: deletes the deployments of the files together, and then their databases. */
 import { bodyOf } from '@windlass/api-client';
-import { formatIdentifier, formatNames, mapConcurrently, routeRoles } from '@windlass/base';
+import { formatNames, mapConcurrently } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
+import { formatIdentifier, routeRoles } from '@windlass/team-model';
 import { Failure, throwIfAny, toFailure } from '../../failure.ts';
 import type { View } from '../../output.ts';
 import type { Session } from '../../session.ts';

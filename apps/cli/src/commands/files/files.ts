@@ -1,8 +1,9 @@
 /** Reads the files of `apply` and `delete -f`, and finds what their documents refer to. */
 import { lstat, readdir, realpath } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { isUuid, mapConcurrently, shortName, splitIdentifier, type TeamRole } from '@windlass/base';
+import { isUuid, mapConcurrently } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
+import { shortName, splitIdentifier, type TeamRole } from '@windlass/team-model';
 import { Failure, getRootMessage, throwIfAny, toFailure } from '../../failure.ts';
 import type { Session } from '../../session.ts';
 import { assertUnique, type Document, listNameKeys, parseDocuments } from '../../text/documents.ts';

@@ -1,7 +1,8 @@
 /** Follows an accepted file until it has succeeded, failed or timed out, and prints its progress. */
 import { ApiUnreachable, bodyOf } from '@windlass/api-client';
-import { formatCount, formatIdentifier, pause } from '@windlass/base';
+import { formatCount, pause } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
+import { formatIdentifier } from '@windlass/team-model';
 import { type Failure, toFailure } from '../../failure.ts';
 import type { Session } from '../../session.ts';
 import {

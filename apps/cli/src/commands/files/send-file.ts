@@ -1,6 +1,7 @@
 /** Sends the documents of `apply` in one request, and turns its rejection into one error for each. */
 import { ApiProblem, bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, formatNames, newUuid, shortName } from '@windlass/base';
+import { formatNames, newUuid } from '@windlass/base';
+import { formatIdentifier, shortName } from '@windlass/team-model';
 import { Failure, throwIfAny } from '../../failure.ts';
 import type { Session } from '../../session.ts';
 import { type Document, deploymentBody } from '../../text/documents.ts';

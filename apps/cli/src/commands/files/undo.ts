@@ -1,7 +1,8 @@
 /** `apply --rollback-on-failure`: returns the deployments of a file to their earlier revisions. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, mapConcurrently } from '@windlass/base';
+import { mapConcurrently } from '@windlass/base';
+import { formatIdentifier } from '@windlass/team-model';
 import { Failure, isProblem, toFailure } from '../../failure.ts';
 import type { Session } from '../../session.ts';
 import { type AppliedFile, type FileDeployment, isDeployment } from '../../text/file-progress.ts';

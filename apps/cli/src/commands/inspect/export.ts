@@ -1,7 +1,7 @@
 /** `export`. Read next: ../../text/documents.ts. */
 
 import { bodyOf, deploymentDocument, type Schemas } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
+import { formatIdentifier } from '@windlass/team-model';
 import { orNull } from '../../failure.ts';
 import { toYaml } from '../../output.ts';
 import type { Session } from '../../session.ts';

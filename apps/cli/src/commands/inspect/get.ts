@@ -1,7 +1,8 @@
 /** `get`: one reader per kind. program/kinds.ts has checked the arguments. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatAddress, formatIdentifier } from '@windlass/base';
+import { formatAddress } from '@windlass/base';
+import { formatIdentifier } from '@windlass/team-model';
 import { Failure } from '../../failure.ts';
 import type { View } from '../../output.ts';
 import { findPreview, listPreviews } from '../../previews.ts';

@@ -1,8 +1,8 @@
 /** `exec`: runs a command in a pod that is already running. */
 
 import { StringDecoder } from 'node:string_decoder';
-import { routeRoles } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
+import { routeRoles } from '@windlass/team-model';
 import type { WebSocket } from 'ws';
 import { type ChannelMessage, ExecChannel, encodeMessage } from '../../channels.ts';
 import { Failure } from '../../failure.ts';

@@ -1,7 +1,7 @@
 /** `run`: starts a one-off command, follows its log, and returns its exit code. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { routeRoles } from '@windlass/base';
+import { routeRoles } from '@windlass/team-model';
 import { Failure, toFailure } from '../../failure.ts';
 import { disarmCommands } from '../../output.ts';
 import { OWN_FAILURE } from '../../pass-through.ts';

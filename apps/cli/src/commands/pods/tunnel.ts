@@ -5,7 +5,8 @@
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { assert, formatIdentifier, routeRoles } from '@windlass/base';
+import { assert } from '@windlass/base';
+import { formatIdentifier, routeRoles } from '@windlass/team-model';
 import type { WebSocket } from 'ws';
 import { type ChannelMessage, PORT_PREFIX_BYTES, TunnelChannel } from '../../channels.ts';
 import { Failure, getRootMessage, isProblem, toFailure } from '../../failure.ts';

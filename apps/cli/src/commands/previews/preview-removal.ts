@@ -6,7 +6,8 @@
  * Unlike a label, it restarts no pod, and neither a later change nor an export affects it.
  */
 import type { Schemas } from '@windlass/api-client';
-import { required, shortName } from '@windlass/base';
+import { required } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import type { Session } from '../../session.ts';
 import type { Document } from '../../text/documents.ts';
 import { deleteDeployment } from '../deployments/deployments.ts';

@@ -1,15 +1,9 @@
 /** `preview up` checks its input, takes a namespace, sets the secrets, and runs `apply`. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bodyOf } from '@windlass/api-client';
-import {
-  formatAge,
-  formatCount,
-  formatNames,
-  includesRole,
-  newUuid,
-  routeRoles,
-} from '@windlass/base';
+import { formatAge, formatCount, formatNames, newUuid } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
+import { includesRole, routeRoles } from '@windlass/team-model';
 import { Failure, isProblem, toFailure } from '../../failure.ts';
 import { createOutput } from '../../output.ts';
 import {

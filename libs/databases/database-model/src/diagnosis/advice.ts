@@ -1,6 +1,6 @@
 /** The advice and the next steps that findings, rejections and operations share. */
-import { type NextStep, shortName } from '@windlass/base';
-import { showEvents } from '@windlass/diagnosis';
+import { type NextStep, showEvents } from '@windlass/diagnosis';
+import { shortName } from '@windlass/team-model';
 import type { OperationCode } from '../operations/operation-codes.ts';
 import type { Database } from '../operations/records.ts';
 

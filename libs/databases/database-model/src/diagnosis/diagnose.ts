@@ -1,11 +1,5 @@
 /** The only rule for what counts as a problem of a database. The store only preselects candidates. */
-import {
-  canonicalJson,
-  databaseOperationRoles,
-  formatCount,
-  formatIdentifier,
-  shortenUserName,
-} from '@windlass/base';
+import { canonicalJson, formatCount } from '@windlass/base';
 import {
   addCause,
   capitalize,
@@ -22,6 +16,7 @@ import {
   toTile,
 } from '@windlass/diagnosis';
 import { describeSchedule, namespaceDeletedReason } from '@windlass/kube-model';
+import { databaseOperationRoles, formatIdentifier, shortenUserName } from '@windlass/team-model';
 import { repairsPerHourMax } from '../drift/index.ts';
 import { adviseWhileRunning } from '../operations/explain-wait.ts';
 import { type Database, type Operation } from '../operations/records.ts';

@@ -1,11 +1,11 @@
 /** The finding about a database's health: whether it is a problem, and what the user can do. */
-import { type NextStep, shortenUserName } from '@windlass/base';
 import {
   capitalize,
   describeDeletedNamespace,
   describeUnknownHealth,
   type Finding,
   formatSince,
+  type NextStep,
   problemThresholds,
   runbook,
   showEvents,
@@ -13,6 +13,7 @@ import {
   toRestoredName,
 } from '@windlass/diagnosis';
 import { isNodeReason, namespaceDeletedReason } from '@windlass/kube-model';
+import { shortenUserName } from '@windlass/team-model';
 import { noQuorumReason, noStandbyReason, unschedulableReason } from '../drivers/instances.ts';
 import type { Database, Operation } from '../operations/records.ts';
 import { isCreation } from '../spec/index.ts';

@@ -1,6 +1,7 @@
 /** How a database looks to its clients. Unlike a problem, an outage can be intended, as a halt is. */
-import { formatAge, shortenUserName } from '@windlass/base';
+import { formatAge } from '@windlass/base';
 import { formatSince, type LockWaits, type Outage } from '@windlass/diagnosis';
+import { shortenUserName } from '@windlass/team-model';
 import { isDiskFull } from '../drivers/full-disk.ts';
 import { noStandbyReason } from '../drivers/instances.ts';
 import type { Database, Operation } from '../operations/records.ts';

@@ -1,6 +1,6 @@
 /** Tells users what an operation waits for, and how to get past it. */
-import { formatAge, type NextStep } from '@windlass/base';
-import { showEvents } from '@windlass/diagnosis';
+import { formatAge } from '@windlass/base';
+import { type NextStep, showEvents } from '@windlass/diagnosis';
 import {
   type Advice,
   advise,

@@ -8,7 +8,8 @@
  *               status `deadline`. If it has succeeded, even late, its change goes into the spec.
  */
 
-import { type BackoffPolicy, backoffDelayMs, formatNames, shortName } from '@windlass/base';
+import { type BackoffPolicy, backoffDelayMs, formatNames } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import type { HealthReason } from '../drivers/health-reasons.ts';
 import { cancelledBeforeStart } from '../operations/next-step.ts';
 import type { Outcome } from '../operations/steps/action.ts';

@@ -1,6 +1,7 @@
 /** Names of objects in the cluster, and how to find the database of an object. */
-import { assert, shortName } from '@windlass/base';
+import { assert } from '@windlass/base';
 import { labelNames, managerName } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import type { ClusterObject, DatabaseIdentity } from './types.ts';
 
 /**

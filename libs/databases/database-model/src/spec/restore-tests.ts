@@ -2,7 +2,8 @@
  * A restore test restores a database's latest data into a temporary copy, and deletes the copy.
  * See docs/design-decisions/0098-restore-tests.md.
  */
-import { type NextStep, qualifyName, shortName } from '@windlass/base';
+import { type NextStep } from '@windlass/diagnosis';
+import { qualifyName, shortName } from '@windlass/team-model';
 import { nameLengthMax } from './names.ts';
 import type { DatabaseIdentity, DatabaseSpec, RestoreSource } from './types.ts';
 

@@ -1,5 +1,6 @@
 /** What a user asks to restore, and the rules for that. */
-import { fail, ok, type Result, type SpecProblem, shortName } from '@windlass/base';
+import { fail, ok, type Result, type SpecProblem } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { OperationType, storageBytes } from './operations.ts';
 import type { DatabaseSpec, RestoreSource } from './types.ts';
 

@@ -1,16 +1,9 @@
 /** Checks whether a running Deployment can be adopted. The caller then validates its spec. */
 
-import {
-  canonicalJson,
-  citeGuide,
-  fail,
-  type NextStep,
-  ok,
-  type Result,
-  type SpecProblem,
-  shortName,
-} from '@windlass/base';
+import { canonicalJson, citeGuide, fail, ok, type Result, type SpecProblem } from '@windlass/base';
+import { type NextStep } from '@windlass/diagnosis';
 import { type Deployment, isManaged, labelNames } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import {
   checkPod,
   formatPath,

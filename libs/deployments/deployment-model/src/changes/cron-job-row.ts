@@ -1,7 +1,8 @@
 /** A CronJob for each item of `jobs`. */
 
-import { compareText, shortName, toShortHash } from '@windlass/base';
+import { compareText, toShortHash } from '@windlass/base';
 import { type CronJob, type Deployment, labelNames } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import {
   jobLabelNames,
   planDatabaseWait,

@@ -1,6 +1,7 @@
 /** Compares the objects of a deployment with the spec that was applied last. See ADR 0074. */
-import { formatNames, shortName } from '@windlass/base';
+import { formatNames } from '@windlass/base';
 import type { Deployment, HorizontalPodAutoscaler, KubeObject } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { getMember, split, toFields } from '../pod/fields.ts';
 import { withLocksVolumeOf } from '../pod/locks.ts';
 import { gatewayAnnotation } from '../spec/http-route.ts';

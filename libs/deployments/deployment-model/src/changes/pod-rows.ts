@@ -1,7 +1,7 @@
 /** The objects that must exist before a pod can start: the ConfigMap of `files`, and the account. */
 
-import { shortName } from '@windlass/base';
 import type { ConfigMap } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { jobLabelNames } from '../jobs/index.ts';
 import { findFilesName, hasFiles, toFilesData, toFilesName } from '../spec/files.ts';
 import { type DeploymentIdentity, ownAnnotations, ownLabels } from '../spec/index.ts';

@@ -1,6 +1,7 @@
 /** A PersistentVolumeClaim for each item of `volumeClaims`. It outlives the deployment. */
-import { shortName } from '@windlass/base';
+
 import type { Deployment, PersistentVolumeClaim } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { listVolumeClaimNames } from '../policy/references.ts';
 import { toSizeNanos } from '../spec/checks/volume-claims.ts';
 import { isEquivalent } from '../spec/index.ts';

@@ -3,7 +3,7 @@
  * or the Ingress, it would replace a version that has worked, and not undo that change.
  */
 
-import type { NextStep } from '@windlass/base';
+import type { NextStep } from '@windlass/diagnosis';
 import { listRequiredKeys } from '../policy/index.ts';
 import {
   type DeploymentSpec,

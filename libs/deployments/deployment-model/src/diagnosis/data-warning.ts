@@ -1,6 +1,13 @@
 /** A rollback restores pods, but not data. This finds the releases that are newer than the pods. */
-import { formatCount, formatNames, type NextStep, shortName } from '@windlass/base';
-import { addCause, type Diagnosis, formatSince, toRestoredName } from '@windlass/diagnosis';
+import { formatCount, formatNames } from '@windlass/base';
+import {
+  addCause,
+  type Diagnosis,
+  formatSince,
+  type NextStep,
+  toRestoredName,
+} from '@windlass/diagnosis';
+import { shortName } from '@windlass/team-model';
 import type { ReleaseCommandRecord } from '../release/index.ts';
 import type { DeploymentDetails, RestoreOptions, Revision } from './types.ts';
 

@@ -2,8 +2,9 @@
  * Finds the Secrets and Services in a spec that may belong to a database. Unlike the name in a
  * `database` variable, they identify the database that the pods really connect to.
  */
-import { qualifyName } from '@windlass/base';
+
 import type { Outage } from '@windlass/diagnosis';
+import { qualifyName } from '@windlass/team-model';
 import { listOtherContainers } from '../pod/index.ts';
 import { secretNames } from '../policy/references.ts';
 import { type DeploymentSpec, listVariables } from '../spec/index.ts';

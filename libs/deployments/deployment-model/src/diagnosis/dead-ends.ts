@@ -1,5 +1,5 @@
 /** Removes the next steps that the API would reject, or that have just failed. */
-import type { NextStep } from '@windlass/base';
+import type { NextStep } from '@windlass/diagnosis';
 import { addCause, type Diagnosis } from '@windlass/diagnosis';
 import { isDeleted, type Operation } from '../requests/index.ts';
 import type { DeploymentDetails, Revision } from './types.ts';

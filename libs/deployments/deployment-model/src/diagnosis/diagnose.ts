@@ -1,6 +1,6 @@
 /** Explains the state of a deployment. Every severity comes from problems.ts. */
 
-import { formatCount, type NextStep } from '@windlass/base';
+import { formatCount } from '@windlass/base';
 import {
   addCause,
   type Diagnosis,
@@ -9,6 +9,7 @@ import {
   type Finding,
   formatSince,
   formatTotals,
+  type NextStep,
   type PartSummary,
   runbook,
   showEvents,

@@ -1,7 +1,8 @@
 /** Finds the change that introduced the failing pods, and the steps that undo it. */
-import { canonicalJson, type NextStep, shortenUserName } from '@windlass/base';
-import { type Diagnosis, formatSince, type Suspect } from '@windlass/diagnosis';
+import { canonicalJson } from '@windlass/base';
+import { type Diagnosis, formatSince, type NextStep, type Suspect } from '@windlass/diagnosis';
 import { isNodeReason, NodeReason } from '@windlass/kube-model';
+import { shortenUserName } from '@windlass/team-model';
 import { pickDependentFields } from '../changes/index.ts';
 import {
   describeRestartCause,

@@ -3,15 +3,16 @@
  * cause if the failure began during its outage, and is of a kind that an outage can cause. Any other
  * current outage is only mentioned. See ADR 0099.
  */
-import { type NextStep, shortName } from '@windlass/base';
 import {
   addCause,
   type Dependant,
   type Diagnosis,
   formatResource,
   type LockWaits,
+  type NextStep,
   type Outage,
 } from '@windlass/diagnosis';
+import { shortName } from '@windlass/team-model';
 import { isCrash } from '../health/index.ts';
 import { findAppliedSpec, listOutages } from './database-references.ts';
 import { findCause, listEditsSince, noHealthyRevision } from './find-cause.ts';

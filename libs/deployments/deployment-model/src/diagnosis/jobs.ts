@@ -1,5 +1,5 @@
 /** Explains the scheduled jobs of a deployment. problems.ts decides which have a problem. */
-import type { NextStep } from '@windlass/base';
+import type { NextStep } from '@windlass/diagnosis';
 import { type Finding, formatSince, runbook } from '@windlass/diagnosis';
 import type { CronJobStatus } from '../jobs/index.ts';
 import type { CronJobProblem } from './problems.ts';

@@ -1,8 +1,8 @@
 /** The title and the next steps for each reason why a rollout fails. */
 
-import { type NextStep, shortName } from '@windlass/base';
-import { type Finding, runbook, showEvents, showLogs } from '@windlass/diagnosis';
+import { type Finding, type NextStep, runbook, showEvents, showLogs } from '@windlass/diagnosis';
 import { isNodeReason, NodeReason } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { type HealthFacts, isCrash } from '../health/index.ts';
 import { listVariables } from '../spec/index.ts';
 import { normalProgressReasons } from './problems.ts';

@@ -1,5 +1,5 @@
 /** The step that sets one value of a secret. */
-import type { NextStep } from '@windlass/base';
+import type { NextStep } from '@windlass/diagnosis';
 
 /** @param key undefined if it is unknown. The step then tells the user to fill it in */
 export function suggestSetSecret(

@@ -1,5 +1,6 @@
-import { canonicalJson, shortName } from '@windlass/base';
+import { canonicalJson } from '@windlass/base';
 import { type Deployment, labelNames } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { getMember } from '../pod/fields.ts';
 import type { Warning } from '../preflight/index.ts';
 import {

@@ -2,7 +2,8 @@
  * Judges an accepted file from what is stored about its deployments and databases. Clients and
  * workers get the same verdict. Read next: ../rollout/judge-wait.ts.
  */
-import { required, shortName } from '@windlass/base';
+import { required } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import type { RevisionError } from '../requests/index.ts';
 import type { RevisionCode } from '../requests/revision-codes.ts';
 import {

@@ -2,7 +2,8 @@
  * Decides what each deployment of a file waits for. All others roll out at once. The rules are in
  * "Apply a file" of docs/reference/deployments.md. Read next: file-progress.ts.
  */
-import { formatNames, shortName } from '@windlass/base';
+import { formatNames } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { timeoutSecondsDefault } from '../jobs/index.ts';
 import { listOtherContainers } from '../pod/index.ts';
 import { needsReleaseCommand } from '../release/index.ts';

@@ -1,5 +1,6 @@
 /** Puts the documents of a file in the order in which they are checked. Read next: plan-waits.ts. */
-import { fail, ok, qualifyName, type Result, type SpecProblem, shortName } from '@windlass/base';
+import { fail, ok, type Result, type SpecProblem } from '@windlass/base';
+import { qualifyName, shortName } from '@windlass/team-model';
 import type { PutSpec } from '../changes/plan-put.ts';
 import { databaseNames } from '../spec/index.ts';
 import type { DocumentKind } from './types.ts';

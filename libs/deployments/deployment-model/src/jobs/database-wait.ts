@@ -3,8 +3,9 @@
  * Some network plugins only apply NetworkPolicies to a new pod after a second or more, and many
  * migration tools give up at the first error. See ADR 0110.
  */
-import { formatNames, shortName } from '@windlass/base';
+import { formatNames } from '@windlass/base';
 import type { Container, Pod } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { compact } from '../pod/fields.ts';
 import { listUsedDatabases, type VariableUser } from '../spec/database-variables.ts';
 

@@ -2,13 +2,14 @@
  * What the earlier documents of a file would leave in a namespace. Kubernetes' dry runs don't
  * see each other, so each check adds these facts to what it reads from the cluster. See ADR 0108.
  */
-import { shortName } from '@windlass/base';
+
 import {
   assumeUsed,
   type KubeObject,
   type PersistentVolumeClaim,
   type QuotaAmounts,
 } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
 import { volumeClaimLabel } from '../changes/volume-claim-row.ts';

@@ -7,7 +7,8 @@
  * This file turns the rules' findings into a verdict.
  */
 
-import { canonicalJson, type NextStep } from '@windlass/base';
+import { canonicalJson } from '@windlass/base';
+import { type NextStep } from '@windlass/diagnosis';
 import { readOwnership } from '../spec/index.ts';
 import { readRestored } from '../spec/operation-change.ts';
 import { type Finding, toComparison } from './comparison.ts';

@@ -1,5 +1,5 @@
 /** The inputs and the result of the preflight check. */
-import type { NextStep } from '@windlass/base';
+import type { NextStep } from '@windlass/diagnosis';
 import type {
   Gateway,
   PersistentVolumeClaim,

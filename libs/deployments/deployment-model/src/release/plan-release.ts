@@ -1,6 +1,7 @@
 /** Decides whether a change needs a release, and renders its Job. */
-import { compareText, fail, ok, type Result, shortName } from '@windlass/base';
+import { compareText, fail, ok, type Result } from '@windlass/base';
 import type { Job } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
 import { planDatabaseWait, toJobLabels, toJobSpec } from '../jobs/index.ts';

@@ -1,4 +1,4 @@
-import { routeRoles, type TeamRole } from '@windlass/base';
+import { routeRoles, type TeamRole } from '@windlass/team-model';
 import { Operation } from './types.ts';
 
 const operationRoles: Readonly<Record<Operation, TeamRole>> = {

@@ -1,5 +1,5 @@
 /** Why a revision has failed, or is being retried. */
-import type { NextStep } from '@windlass/base';
+import type { NextStep } from '@windlass/diagnosis';
 import type { QuotaProblem } from '@windlass/kube-model';
 
 export type RevisionError = {

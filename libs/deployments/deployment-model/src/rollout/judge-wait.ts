@@ -2,7 +2,7 @@
  * The verdict of a wait for a revision: first from its request, and then from the pods. The health
  * only counts while the revision is in effect: see ../changes/superseded.ts.
  */
-import type { NextStep } from '@windlass/base';
+import type { NextStep } from '@windlass/diagnosis';
 import type { ObservedState } from '../changes/changed-by-others.ts';
 import type { Drift } from '../changes/index.ts';
 import {

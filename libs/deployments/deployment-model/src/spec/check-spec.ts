@@ -3,7 +3,8 @@
  * and fields that exclude each other. They cover the common fields. Kubernetes validates the rest.
  */
 
-import { type SpecProblem, shortName } from '@windlass/base';
+import { type SpecProblem } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { listOtherContainers } from '../pod/index.ts';
 import { containerProblems } from './checks/containers.ts';
 import { dependencyProblems } from './checks/dependencies.ts';

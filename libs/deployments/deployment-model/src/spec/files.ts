@@ -2,8 +2,9 @@
  * Mounts a spec's `files` in the main container. Their ConfigMap never changes, and its name depends
  * on its contents. So new contents replace the pods, and each replica set keeps its own.
  */
-import { canonicalJson, shortName, toShortHash } from '@windlass/base';
+import { canonicalJson, toShortHash } from '@windlass/base';
 import type { Container, PodTemplate } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { compact, type Fields, toFields, toItems } from '../pod/fields.ts';
 import { containerName, type DeploymentNames } from './names.ts';
 import type { DeploymentIdentity, DeploymentSpec } from './types.ts';

@@ -3,8 +3,8 @@
  * writes the annotations.
  */
 
-import { shortName } from '@windlass/base';
 import { isManaged, labelNames, managerName, type ObjectMeta } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import type { DeploymentIdentity } from './types.ts';
 
 export const annotationNames = {

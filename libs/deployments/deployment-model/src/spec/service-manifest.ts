@@ -1,5 +1,5 @@
 /** The optional Service in front of a deployment's pods, and the optional Ingress in front of that. */
-import { shortName } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import type { IngressManifest, ManifestMetadata, ServiceManifest } from './manifest-types.ts';
 import { ownAnnotations, ownLabels, selectorLabels } from './names.ts';
 import type { DeploymentIdentity, DeploymentSpec, IngressSpec } from './types.ts';

@@ -1,8 +1,9 @@
 /** The SQL that reads dead letters, and the conversion of their rows to records. */
 
 import { listOperations } from '@windlass/deployment-model';
-import type { Model, ScopedList } from '@windlass/postgres/sql';
+import type { Model } from '@windlass/postgres/sql';
 import { sql } from '@windlass/postgres/sql';
+import type { ScopedList } from '@windlass/team-store/sql';
 import type { DeadLetterRecord } from './dead-letters.ts';
 
 const requestNamespace = sql`(

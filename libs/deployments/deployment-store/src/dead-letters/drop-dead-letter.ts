@@ -1,7 +1,8 @@
 /** Drops dead letters. finish-revision.ts records them. */
 import { isUuid } from '@windlass/base';
-import type { Actor, Postgres, Scope } from '@windlass/postgres';
-import { inScope } from '@windlass/postgres/sql';
+import type { Postgres } from '@windlass/postgres';
+import type { Actor, Scope } from '@windlass/team-model';
+import { inScope } from '@windlass/team-store/sql';
 import { lettersWithNamespace } from './dead-letter-record.ts';
 
 /**

@@ -1,17 +1,10 @@
 /** Reads dead letters. */
 
 import { isUuid } from '@windlass/base';
-import type { Page, PageInput, Postgres, Scope } from '@windlass/postgres';
-import {
-  afterUuid,
-  contains,
-  inScope,
-  listInScope,
-  type Model,
-  type ScopedList,
-  sql,
-  toPage,
-} from '@windlass/postgres/sql';
+import type { Page, PageInput, Postgres } from '@windlass/postgres';
+import { afterUuid, type Model, sql, toPage } from '@windlass/postgres/sql';
+import type { Scope } from '@windlass/team-model';
+import { contains, inScope, listInScope, type ScopedList } from '@windlass/team-store/sql';
 import { countDeadLetters } from '../status/count.ts';
 import {
   canBeReplayed,

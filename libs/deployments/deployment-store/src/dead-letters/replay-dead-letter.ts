@@ -7,8 +7,9 @@ import {
   rebaseSpec,
   type SpecChange,
 } from '@windlass/deployment-model';
-import type { Actor, Scope } from '@windlass/postgres';
-import { inScope, type Model, type Queryable } from '@windlass/postgres/sql';
+import { type Model, type Queryable } from '@windlass/postgres/sql';
+import type { Actor, Scope } from '@windlass/team-model';
+import { inScope } from '@windlass/team-store/sql';
 import { type LockedRequest, lockRequest } from '../requests/locked-request.ts';
 import { openRevision, replayOperation } from '../requests/open-revision.ts';
 import type { RequestRecord } from '../requests/requests.ts';

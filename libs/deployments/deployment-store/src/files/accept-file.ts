@@ -4,14 +4,9 @@
  */
 import { compareText } from '@windlass/base';
 import type { DeploymentEntry, Waiting } from '@windlass/deployment-model';
-import type { Scope } from '@windlass/postgres';
-import {
-  inScope,
-  lockName,
-  type Queryable,
-  toInterval,
-  toStrictJson,
-} from '@windlass/postgres/sql';
+import { lockName, type Queryable, toInterval, toStrictJson } from '@windlass/postgres/sql';
+import type { Scope } from '@windlass/team-model';
+import { inScope } from '@windlass/team-store/sql';
 import type { LockedRequest } from '../requests/locked-request.ts';
 import type { FileMember, FileRecord, Leftover } from './files.ts';
 

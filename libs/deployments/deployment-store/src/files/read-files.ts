@@ -1,7 +1,8 @@
 /** Finds files, and schedules the workers' checks of them. */
 import { isUuid } from '@windlass/base';
 import type { Postgres } from '@windlass/postgres';
-import { deleteInBatches, type Queryable, sql, toInterval } from '@windlass/postgres/sql';
+import { type Queryable, sql, toInterval } from '@windlass/postgres/sql';
+import { deleteInBatches } from '@windlass/team-store/sql';
 import type { FileRecord } from './files.ts';
 
 const columns = sql`

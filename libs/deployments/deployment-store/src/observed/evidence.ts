@@ -3,8 +3,10 @@
  * passwords, so they have a table of their own, and expire. See ADR 0064.
  */
 import { crashLogLimits, type Evidence, type LogLine } from '@windlass/deployment-model';
-import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope, sql, toSanitizedJson } from '@windlass/postgres/sql';
+import type { Postgres } from '@windlass/postgres';
+import { sql, toSanitizedJson } from '@windlass/postgres/sql';
+import type { Scope } from '@windlass/team-model';
+import { inScope } from '@windlass/team-store/sql';
 
 export type CrashLog = {
   readonly revision: number;

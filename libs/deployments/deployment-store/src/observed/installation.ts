@@ -1,7 +1,8 @@
 /** Which deployments are ours. Several installations of Windlass can use the same cluster. */
 
 import type { Postgres } from '@windlass/postgres';
-import { isKnownRequest, type Sql, selectShortName, sql } from '@windlass/postgres/sql';
+import { isKnownRequest, type Sql, sql } from '@windlass/postgres/sql';
+import { selectShortName } from '@windlass/team-store/sql';
 import { selectAdopter } from '../requests/adopted.ts';
 import type { Holder, ObservedRevision, RevisionComparison } from './observed.ts';
 

@@ -2,10 +2,12 @@
  * Repeats the newest revision if the cluster shows an older state, because a worker was paused and
  * wrote late. After a deletion, the identifier is in use again until the object is deleted again.
  */
-import { systemUserId } from '@windlass/base';
+
 import { nextRequestState } from '@windlass/deployment-model';
-import type { Actor, Postgres } from '@windlass/postgres';
+import type { Postgres } from '@windlass/postgres';
 import { retryRaces } from '@windlass/postgres/sql';
+import type { Actor } from '@windlass/team-model';
+import { systemUserId } from '@windlass/team-model';
 import { lockRequest } from '../requests/locked-request.ts';
 import { openRevision, replayOperation } from '../requests/open-revision.ts';
 

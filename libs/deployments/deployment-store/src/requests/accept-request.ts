@@ -7,7 +7,6 @@
  * winner of a race was rolled back, the request is retried.
  */
 
-import { shortName } from '@windlass/base';
 import {
   countReplicasMax,
   describeSpecUse,
@@ -19,7 +18,6 @@ import { WindlassError } from '@windlass/errors';
 import type { Postgres } from '@windlass/postgres';
 import {
   createStatementBatcher,
-  formatAuditDetail,
   limitItems,
   lockUsers,
   type Model,
@@ -28,6 +26,8 @@ import {
   sql,
   toStrictJson,
 } from '@windlass/postgres/sql';
+import { shortName } from '@windlass/team-model';
+import { formatAuditDetail } from '@windlass/team-store/sql';
 import { reserveAddresses } from './addresses.ts';
 import { selectManaging } from './adopted.ts';
 import { explainRejection, firstOperation, getHolder } from './explain-rejection.ts';

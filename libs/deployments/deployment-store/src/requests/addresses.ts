@@ -6,8 +6,8 @@
  * So requests without an Ingress never touch the table.
  */
 import { type DeploymentSpec, type IngressSpec, listAddresses } from '@windlass/deployment-model';
-import { isInScope, type Scope } from '@windlass/postgres';
 import { type Model, type Queryable } from '@windlass/postgres/sql';
+import { isInScope, type Scope } from '@windlass/team-model';
 import type { AddressTaken } from './requests.ts';
 
 /**

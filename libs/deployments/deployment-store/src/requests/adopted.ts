@@ -2,9 +2,8 @@
  * Which object belongs to which identifier. Releasing an identifier clears `identifiers.adopted`.
  */
 
-import { shortName } from '@windlass/base';
 import { type Adopted, type DeploymentNames, objectName } from '@windlass/deployment-model';
-import { isInScope, type Postgres, type Scope } from '@windlass/postgres';
+import { type Postgres } from '@windlass/postgres';
 import {
   type Alias,
   fromJson,
@@ -12,10 +11,11 @@ import {
   type Queryable,
   raw,
   type Sql,
-  selectShortName,
   sql,
   toStrictJson,
 } from '@windlass/postgres/sql';
+import { isInScope, type Scope, shortName } from '@windlass/team-model';
+import { selectShortName } from '@windlass/team-store/sql';
 import type { ObjectHolder } from './requests.ts';
 
 /**

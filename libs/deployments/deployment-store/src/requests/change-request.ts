@@ -15,8 +15,8 @@ import {
   readRestartCause,
   type SpecChange,
 } from '@windlass/deployment-model';
-import { type QuotaHolder, toQuotaHolder } from '@windlass/postgres';
 import { fromJson, lockUsers, type Model, type Queryable } from '@windlass/postgres/sql';
+import { type QuotaHolder, toQuotaHolder } from '@windlass/team-model';
 import { checkAddresses, reserveAddresses } from './addresses.ts';
 import { isAdoptedLater, replaceAdopted } from './adopted.ts';
 import type { LockedRequest } from './locked-request.ts';

@@ -1,7 +1,7 @@
 /** Finds the reason why a new request wasn't accepted. */
 import { countReplicasMax, isDeleted, Operation } from '@windlass/deployment-model';
-import { isInScope, type QuotaHolder, toQuotaHolder } from '@windlass/postgres';
 import { type Model, type OuterJoined, type Queryable } from '@windlass/postgres/sql';
+import { isInScope, type QuotaHolder, toQuotaHolder } from '@windlass/team-model';
 import { checkAddresses } from './addresses.ts';
 import { findManaging, selectManagingByName } from './adopted.ts';
 import { findExceededQuota } from './quotas.ts';

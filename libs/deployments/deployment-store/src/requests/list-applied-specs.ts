@@ -2,8 +2,10 @@
 
 import { isUuid } from '@windlass/base';
 import type { DeploymentSpec } from '@windlass/deployment-model';
-import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope, limitBytes, sql } from '@windlass/postgres/sql';
+import type { Postgres } from '@windlass/postgres';
+import { limitBytes, sql } from '@windlass/postgres/sql';
+import type { Scope } from '@windlass/team-model';
+import { inScope } from '@windlass/team-store/sql';
 
 type AppliedSpec = {
   readonly requestId: string;

@@ -1,7 +1,9 @@
 /** Finds the deployments that depend on a database. */
-import { listNameForms } from '@windlass/base';
-import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope } from '@windlass/postgres/sql';
+
+import type { Postgres } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
+import { listNameForms } from '@windlass/team-model';
+import { inScope } from '@windlass/team-store/sql';
 
 /** The sorted identifiers of the deployments in its namespace that name it in any variable. */
 export async function listDatabaseUsers(

@@ -1,5 +1,6 @@
-import type { PageInput, Scope } from '@windlass/postgres';
+import type { PageInput } from '@windlass/postgres';
 import { bob, everything, firstPage } from '@windlass/postgres/testing';
+import type { Scope } from '@windlass/team-model';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import {
   accept,

@@ -3,16 +3,10 @@
  * has failed. They have no row in `deployments`, so their records are made from their requests.
  */
 import type { Health, ReleaseCommandRecord } from '@windlass/deployment-model';
-import type { Page, PageInput, Scope } from '@windlass/postgres';
-import {
-  contains,
-  inScope,
-  join,
-  type RawQueryable,
-  selectShortName,
-  sql,
-  toPage,
-} from '@windlass/postgres/sql';
+import type { Page, PageInput } from '@windlass/postgres';
+import { join, type RawQueryable, sql, toPage } from '@windlass/postgres/sql';
+import type { Scope } from '@windlass/team-model';
+import { contains, inScope, selectShortName } from '@windlass/team-store/sql';
 import type { DeploymentFilter, DeploymentRecord } from './requests.ts';
 
 type Query = { readonly scope: Scope; readonly filter: DeploymentFilter; readonly page: PageInput };

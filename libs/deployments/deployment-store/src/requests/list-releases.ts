@@ -1,9 +1,11 @@
 /** Reads releases: for the warning of a rollback, and for the recovery window of a database. */
-import { listNameForms, splitIdentifier } from '@windlass/base';
+
 import { databaseNames } from '@windlass/deployment-model';
 import type { ReleaseCommandHistory } from '@windlass/deployment-model/diagnosis';
-import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope } from '@windlass/postgres/sql';
+import type { Postgres } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
+import { listNameForms, splitIdentifier } from '@windlass/team-model';
+import { inScope } from '@windlass/team-store/sql';
 import { restoredRevisionColumn } from './records.ts';
 import type { DatabaseReleaseCommand, RequestRecord } from './requests.ts';
 

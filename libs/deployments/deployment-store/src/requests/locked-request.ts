@@ -6,15 +6,15 @@
 
 import { isUuid } from '@windlass/base';
 import type { DeploymentSpec, RequestState } from '@windlass/deployment-model';
-import type { Scope } from '@windlass/postgres';
 import {
-  inScope,
   type Model,
   type OuterJoined,
   type Queryable,
   type Sql,
   sql,
 } from '@windlass/postgres/sql';
+import type { Scope } from '@windlass/team-model';
+import { inScope } from '@windlass/team-store/sql';
 import { requestById } from './read-requests.ts';
 import type { CurrentRequest, RequestRecord, RequestTarget } from './requests.ts';
 

@@ -10,8 +10,9 @@ import {
   operationProperties,
   type RequestType,
 } from '@windlass/deployment-model';
-import type { Actor } from '@windlass/postgres';
-import { formatAuditDetail, type Queryable, sql, toStrictJson } from '@windlass/postgres/sql';
+import { type Queryable, sql, toStrictJson } from '@windlass/postgres/sql';
+import type { Actor } from '@windlass/team-model';
+import { formatAuditDetail } from '@windlass/team-store/sql';
 import { selectOtherForm } from './adopted.ts';
 import { requestById } from './read-requests.ts';
 import type { RequestRecord } from './requests.ts';

@@ -4,9 +4,10 @@
  * lock the row, then read it.
  */
 
-import type { Postgres, QuotaHolder } from '@windlass/postgres';
+import type { Postgres } from '@windlass/postgres';
 import type { Queryable } from '@windlass/postgres/sql';
 import { lockUsers, sql } from '@windlass/postgres/sql';
+import type { QuotaHolder } from '@windlass/team-model';
 import type { ExceededQuota, Quota } from './requests.ts';
 
 /**

@@ -1,15 +1,15 @@
 /** Reads deployments, as they were last observed in the cluster. */
 
-import { type Page, type PageInput, type Postgres, type Scope } from '@windlass/postgres';
+import { type Page, type PageInput, type Postgres } from '@windlass/postgres';
+import { sql, toPage } from '@windlass/postgres/sql';
+import { type Scope } from '@windlass/team-model';
 import {
   byShortName,
   contains,
   inScope,
   listInScope,
   type ScopedList,
-  sql,
-  toPage,
-} from '@windlass/postgres/sql';
+} from '@windlass/team-store/sql';
 import {
   type DeploymentRow,
   deploymentBytes,

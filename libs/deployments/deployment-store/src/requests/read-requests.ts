@@ -1,28 +1,25 @@
 /** Reads requests and their revisions. */
 
-import { isUuid, shortName } from '@windlass/base';
+import { isUuid } from '@windlass/base';
 import { revisionsKept } from '@windlass/deployment-model';
-import {
-  isInScope,
-  type Page,
-  type PageInput,
-  type Postgres,
-  type Scope,
-} from '@windlass/postgres';
+import { type Page, type PageInput, type Postgres } from '@windlass/postgres';
 import {
   afterNumber,
   afterUuid,
-  byShortName,
-  hasName,
-  inScope,
   limitBytes,
-  listInScope,
   type Model,
   type Queryable,
-  type ScopedList,
   sql,
   toPage,
 } from '@windlass/postgres/sql';
+import { isInScope, type Scope, shortName } from '@windlass/team-model';
+import {
+  byShortName,
+  hasName,
+  inScope,
+  listInScope,
+  type ScopedList,
+} from '@windlass/team-store/sql';
 import {
   type ListedRevisionRow,
   listedRevisionColumns,

@@ -7,7 +7,6 @@ import {
   type RevisionError,
   RevisionStatus,
   readRestartCause,
-  type Warning,
 } from '@windlass/deployment-model';
 import { fromJson, type Model, oneOf, sql, truncateMessage } from '@windlass/postgres/sql';
 import { degradedColumn } from '../observed/evidence.ts';

@@ -14,8 +14,10 @@ import {
   RevisionStatus,
   secretNames,
 } from '@windlass/deployment-model';
-import type { Actor, Postgres, Scope } from '@windlass/postgres';
-import { inScope, type Queryable, retryRaces } from '@windlass/postgres/sql';
+import type { Postgres } from '@windlass/postgres';
+import { type Queryable, retryRaces } from '@windlass/postgres/sql';
+import type { Actor, Scope } from '@windlass/team-model';
+import { inScope } from '@windlass/team-store/sql';
 import { system } from '../observed/reopen-revision.ts';
 import { findKey } from './change-request.ts';
 import { type LockedRequest, lockRequest } from './locked-request.ts';

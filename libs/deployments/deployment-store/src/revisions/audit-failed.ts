@@ -1,6 +1,7 @@
 /** Gives each revision that fails an entry in the audit trail, whatever the cause. */
 import type { RevisionCode } from '@windlass/deployment-model/revision-codes';
-import { auditFailures, type Sql, sql } from '@windlass/postgres/sql';
+import { type Sql, sql } from '@windlass/postgres/sql';
+import { auditFailures } from '@windlass/team-store/sql';
 
 /**
  * The failures whose message is stored. Others can quote Kubernetes, and an admission policy can put

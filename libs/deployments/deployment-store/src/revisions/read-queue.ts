@@ -2,7 +2,8 @@
 
 import type { DeploymentSpec } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { fromJson, isInPreview, sql, toInterval } from '@windlass/postgres/sql';
+import { fromJson, sql, toInterval } from '@windlass/postgres/sql';
+import { isInPreview } from '@windlass/team-store/sql';
 
 /**
  * The oldest open revision of each deployment. It is due when the one before it has finished, and

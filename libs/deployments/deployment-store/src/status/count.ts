@@ -1,5 +1,7 @@
-import type { FilteredScope, Postgres } from '@windlass/postgres';
-import { deploymentsUnreadSince, inFilter } from '@windlass/postgres/sql';
+import type { Postgres } from '@windlass/postgres';
+import { deploymentsUnreadSince } from '@windlass/postgres/sql';
+import type { FilteredScope } from '@windlass/team-model';
+import { inFilter } from '@windlass/team-store/sql';
 import { isObsolete, waitingLetters } from '../dead-letters/dead-letter-record.ts';
 import { deploymentHiddenFrom, shownHealth } from '../requests/deployment-record.ts';
 import type { DeadLetterCounts, DeploymentCounts } from './status.ts';

@@ -3,8 +3,9 @@
  * the model decides. candidates.slow.test.ts in the API checks that it misses none.
  */
 import type { DeploymentFacts } from '@windlass/deployment-model/diagnosis';
-import type { FilteredScope, Postgres } from '@windlass/postgres';
-import { inFilter } from '@windlass/postgres/sql';
+import type { Postgres } from '@windlass/postgres';
+import type { FilteredScope } from '@windlass/team-model';
+import { inFilter } from '@windlass/team-store/sql';
 import { selectUnfinishedFile } from '../files/unfinished-files.ts';
 import { deploymentHiddenFrom } from '../requests/deployment-record.ts';
 

@@ -1,6 +1,7 @@
 /** Preselects the deployments that may use a database. The model decides which of them do. */
-import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope } from '@windlass/postgres/sql';
+import type { Postgres } from '@windlass/postgres';
+import type { Scope } from '@windlass/team-model';
+import { inScope } from '@windlass/team-store/sql';
 
 /**
  * The identifiers of the deployments whose applied spec, or a newer one, contains the name of a

@@ -1,15 +1,9 @@
 /** Reads the details of selected deployments, and the recent revisions. */
 
-import type { FilteredScope, Postgres, Scope } from '@windlass/postgres';
-import {
-  dropOverflow,
-  inFilter,
-  inScope,
-  limitBytes,
-  type Model,
-  sql,
-  toInterval,
-} from '@windlass/postgres/sql';
+import type { Postgres } from '@windlass/postgres';
+import { dropOverflow, limitBytes, type Model, sql, toInterval } from '@windlass/postgres/sql';
+import type { FilteredScope, Scope } from '@windlass/team-model';
+import { inFilter, inScope } from '@windlass/team-store/sql';
 import { selectUnfinishedFile } from '../files/unfinished-files.ts';
 import {
   type DeploymentRow,

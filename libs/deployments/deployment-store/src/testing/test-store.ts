@@ -7,8 +7,10 @@ import {
   readPod,
   type SpecChange,
 } from '@windlass/deployment-model';
-import type { Actor, Postgres, Scope } from '@windlass/postgres';
+import type { Postgres } from '@windlass/postgres';
 import { alice, openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
+import type { Actor, Scope } from '@windlass/team-model';
+import { createJournal, type Journal } from '@windlass/team-store';
 import { expect } from 'vitest';
 import { addReplay, lockDeadLetter } from '../dead-letters/replay-dead-letter.ts';
 import type { ObservedDeployment } from '../observed/observed.ts';
@@ -60,6 +62,7 @@ export type AllStores = ReturnType<typeof allStores>;
 
 export type TestStore = TestDatabase & {
   readonly store: AllStores;
+  readonly journal: Journal;
   /** Simulates another process: its own pool and batches on the same database. */
   readonly another: () => Promise<AllStores>;
 };
@@ -75,6 +78,7 @@ export async function openTestStore(): Promise<TestStore> {
   return {
     ...database,
     store: allStores(database.postgres),
+    journal: createJournal(database.postgres),
     another: async () => allStores(await database.connectAgain()),
     close: async () => {
       const miscounted = await database.rows(usageDifferences);

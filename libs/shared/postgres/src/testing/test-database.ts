@@ -1,12 +1,11 @@
-/** For the integration tests of the journal and the stores: a separate, migrated database. */
+/** For the integration tests of the stores: a separate, migrated database. */
 import { readFile } from 'node:fs/promises';
+import type { Actor } from '@windlass/team-model';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually, testPostgres } from '@windlass/testkit';
 import type { QueryResultRow } from 'pg';
 import { expect } from 'vitest';
 import { connectPostgres, type Postgres } from '../connect.ts';
-import type { Actor } from '../contract.ts';
-import { createJournal, type Journal } from '../journal/journal.ts';
 
 export const quietLog = createLog({
   app: 'test',
@@ -24,7 +23,6 @@ export const firstPage = { limit: 100, after: null } as const;
 export type TestDatabase = {
   readonly url: string;
   readonly postgres: Postgres;
-  readonly journal: Journal;
   /** Simulates another process: its own pool on the same database. */
   readonly connectAgain: (poolMax?: number) => Promise<Postgres>;
   readonly rows: <Row extends QueryResultRow>(
@@ -61,7 +59,6 @@ export async function openTestDatabase(): Promise<TestDatabase> {
   return {
     url: database.url,
     postgres,
-    journal: createJournal(postgres),
     connectAgain: async (poolMax) => {
       const other = await connectForTest(database.url, poolMax);
       opened.push(other);

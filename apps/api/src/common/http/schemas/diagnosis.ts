@@ -1,6 +1,12 @@
 /** The schemas of a diagnosis, which the overview and several systems return. */
-import { type NextStep, type StepAction, stepActions, teamRoles } from '@windlass/base';
-import { type Diagnosis, externalCauses } from '@windlass/diagnosis';
+import {
+  type Diagnosis,
+  externalCauses,
+  type NextStep,
+  type StepAction,
+  stepActions,
+} from '@windlass/diagnosis';
+import { teamRoles } from '@windlass/team-model';
 import { type Static, type TSchema, Type } from 'typebox';
 import { codeOf, nullableText, nullableTimestamp, oneOf, timestamp } from './primitives.ts';
 

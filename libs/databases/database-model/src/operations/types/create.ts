@@ -1,7 +1,8 @@
 /** The operations that create a database's resource. An empty database must never replace a lost one. */
 
-import { fail, ok, type Result, shortName } from '@windlass/base';
+import { fail, ok, type Result } from '@windlass/base';
 import { labelNames, managerName } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { attempt } from '../../cluster/snapshot.ts';
 import { type Advice, adviseRecreate, toAdvice } from '../../diagnosis/advice.ts';
 import { chooseSchedule, type Manifest, restoreTestLabel } from '../../spec/index.ts';

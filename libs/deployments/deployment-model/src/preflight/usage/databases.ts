@@ -1,5 +1,6 @@
 /** The databases that the variables lead to, whichever names and keys they use. */
-import { compareText, shortName } from '@windlass/base';
+import { compareText } from '@windlass/base';
+import { shortName } from '@windlass/team-model';
 import { listVariables, toDatabaseId, toDatabaseSource } from '../../spec/database-variables.ts';
 import type { DatabaseState, Surroundings } from '../types.ts';
 import type { Version } from './version.ts';

@@ -1,6 +1,7 @@
 /** Where the application looks for its data, and which data it finds there. */
-import { compareText, shortName } from '@windlass/base';
+import { compareText } from '@windlass/base';
 import type { Container, Deployment } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { listVariables, toDatabaseId, toDatabaseSource } from '../../spec/database-variables.ts';
 import { listContainers, type Version } from './version.ts';
 

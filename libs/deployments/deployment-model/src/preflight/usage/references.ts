@@ -1,6 +1,7 @@
 /** The objects of its namespace that a deployment needs, wherever its spec names them. */
-import { compareText, shortName } from '@windlass/base';
+import { compareText } from '@windlass/base';
 import type { Deployment, Volume } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { toFields } from '../../pod/fields.ts';
 import { locksName } from '../../pod/locks.ts';
 import { type Found, find } from '../../policy/paths.ts';

@@ -1,24 +1,7 @@
-/** The rule for who may read and change a row: for a record, and as a condition in SQL. */
+/** The rule for who may read and change a row, as a condition in SQL. */
 
-import type { FilteredScope, Hideable, Scope } from './contract.ts';
-import { type Alias, join, raw, type Sql, sql } from './query.ts';
-
-/**
- * In a team's namespace, members can access all rows, and other users none. Elsewhere, users can
- * access their own rows. That includes rows without a namespace, such as denials. What an earlier
- * team or preview has left is hidden.
- */
-export function isInScope(
-  { userId, teams, isConfined }: Scope,
-  row: Hideable & { readonly userId: string | null; readonly namespace: string | null },
-): boolean {
-  if (userId === null) return true;
-  if (row.hiddenFrom === 'team' || (row.hiddenFrom === 'preview' && isConfined)) return false;
-  const isOwn = row.userId === userId && !isConfined;
-  if (teams === undefined || row.namespace === null) return isOwn;
-  if (teams.own.includes(row.namespace)) return true;
-  return isOwn && !teams.all.includes(row.namespace);
-}
+import { type Alias, join, raw, type Sql, sql } from '@windlass/postgres/sql';
+import type { FilteredScope, Scope } from '@windlass/team-model';
 
 /**
  * A subquery hides its values from the planner, which would otherwise plan each call again. As one
@@ -29,7 +12,7 @@ function toArray(names: readonly string[] = []): Sql {
 }
 
 /**
- * The same rule in SQL, for a table with the columns `user_id` and `namespace`.
+ * `isInScope` in SQL, for a table with the columns `user_id` and `namespace`.
  *
  * @param hiddenFrom for a table without the column `hidden_from`
  */

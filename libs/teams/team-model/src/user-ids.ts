@@ -2,7 +2,7 @@
  * What a user ID may be. IDs are never normalized or case-folded: two IDs are the same user only
  * if they have the same characters. Read next: user-names.ts, which shortens them for people.
  */
-import { fail, ok, type Result } from './result.ts';
+import { fail, ok, type Result } from '@windlass/base';
 
 /** In UTF-8. The length of an e-mail address (RFC 5321, section 4.5.3.1.3). */
 export const userIdBytesMax = 254;

@@ -2,13 +2,12 @@
  * A copy of the namespaces that belong to teams. Workers write it and the API reads it, so the API
  * knows the teams during an outage of the cluster. Read next: docs/reference/teams.md.
  */
-import type { TeamRole } from '@windlass/base';
-import { bindAll } from './bind.ts';
-import { fromJson } from './column-values.ts';
-import type { Postgres } from './connect.ts';
-import type * as Model from './generated/client.ts';
+
+import type { Postgres } from '@windlass/postgres';
+import type { Model, Queryable } from '@windlass/postgres/sql';
+import { bindAll, fromJson } from '@windlass/postgres/sql';
+import type { TeamRole } from '@windlass/team-model';
 import { recordHandovers } from './handovers.ts';
-import type { Queryable } from './query.ts';
 
 export type TeamMember = {
   readonly kind: 'user' | 'group';

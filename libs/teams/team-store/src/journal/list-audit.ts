@@ -1,13 +1,11 @@
 /** Lists the audit trail, newest first. */
 
-import { splitIdentifier } from '@windlass/base';
-import { fromJson, oneOf } from '../column-values.ts';
-import type { Postgres } from '../connect.ts';
-import type { Page, PageInput, Role, Scope } from '../contract.ts';
-import type * as Model from '../generated/client.ts';
+import type { Page, PageInput, Postgres } from '@windlass/postgres';
+import type { Model } from '@windlass/postgres/sql';
+import { afterNumber, fromJson, oneOf, type Sql, sql, toPage } from '@windlass/postgres/sql';
+import type { Role, Scope } from '@windlass/team-model';
+import { splitIdentifier } from '@windlass/team-model';
 import { byShortName, listInScope, type ScopedList, type ScopedPage } from '../list-in-scope.ts';
-import { afterNumber, toPage } from '../pages.ts';
-import { type Sql, sql } from '../query.ts';
 import { selectEntryHiddenFrom } from '../scope.ts';
 import type { AuditFilter, AuditRecord } from './contract.ts';
 

@@ -1,7 +1,7 @@
 /** Queries on the deployments and databases of previews. Read next: previews.ts. */
-import type { Postgres } from './connect.ts';
+import type { Postgres } from '@windlass/postgres';
+import { type Queryable, type Sql, sql } from '@windlass/postgres/sql';
 import { deleteDependents } from './journal/prune-deleted.ts';
-import { type Queryable, type Sql, sql } from './query.ts';
 
 export type PreviewIngress = {
   readonly namespace: string;

@@ -1,5 +1,5 @@
 /** Whose quota a deployment or database counts towards. See ADR 0089. */
-import type { WriteContext } from './contract.ts';
+import type { WriteContext } from './scope.ts';
 
 export type QuotaHolder = {
   /** The row of `users` that has the usage: a user's ID, or `@` and a namespace. */

@@ -1,7 +1,7 @@
 /** Deletes old rows in limited batches, so that a statement never locks or writes many rows. */
 
-import type { Postgres } from '../connect.ts';
-import { type Sql, sql, toInterval } from '../query.ts';
+import type { Postgres } from '@windlass/postgres';
+import { type Sql, sql, toInterval } from '@windlass/postgres/sql';
 
 /** Rows per statement. Each statement takes about 20 ms. */
 export const batchRows = 2_000;

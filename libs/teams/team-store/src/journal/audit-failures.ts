@@ -1,5 +1,5 @@
 /** Records in the audit trail that an accepted change has failed. */
-import { type Sql, sql } from '../query.ts';
+import { type Sql, sql } from '@windlass/postgres/sql';
 
 /**
  * SQL: adds an entry for each failure, in the name of the user who asked for the change. Run it in

@@ -1,14 +1,18 @@
 /** The scope in SQL and its lists, on the audit trail. */
+
+import type { PageInput } from '@windlass/postgres';
+import { connectForTest, openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
+import type { Scope } from '@windlass/team-model';
+import { isInScope } from '@windlass/team-model';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { PageInput, Scope } from './contract.ts';
 import type { AuditFilter } from './journal/contract.ts';
-import { createJournal } from './journal/journal.ts';
-import { isInScope } from './scope.ts';
-import { connectForTest, openTestDatabase, type TestDatabase } from './testing/test-database.ts';
+import { createJournal, type Journal } from './journal/journal.ts';
 
 let db: TestDatabase;
+let journal: Journal;
 beforeAll(async () => {
   db = await openTestDatabase();
+  journal = createJournal(db.postgres);
   await db.rows(`
     INSERT INTO audit_log (user_id, role, action, target, namespace, outcome)
     SELECT user_id, 'user', 'test', user_id || ' in ' || coalesce(namespace, 'none'), namespace, ''
@@ -37,13 +41,13 @@ describe('a scope', () => {
     ],
     ['of a former member', createMemberScope(), outsideTeams],
   ])('%s has the same rows in SQL and in TypeScript, on any page', async (_who, scope, targets) => {
-    const all = await db.journal.listAudit({ userId: null }, {}, { limit: 100, after: null });
+    const all = await journal.listAudit({ userId: null }, {}, { limit: 100, after: null });
     const expected = all.items.filter((row) => isInScope(scope, row));
     expect(expected.map(({ target }) => target).sort()).toEqual(targets.toSorted());
     const listed: unknown[] = [];
     let after: PageInput['after'] = null;
     do {
-      const page = await db.journal.listAudit(scope, {}, { limit: 2, after });
+      const page = await journal.listAudit(scope, {}, { limit: 2, after });
       listed.push(...page.items);
       after = page.next;
     } while (after !== null);
@@ -59,7 +63,7 @@ describe('a list', () => {
       SELECT 'carol', 'user', 'test', 'at ' || second, 'shop', '', '2100-01-01Z'::timestamptz + second * interval '1 s'
         FROM unnest(ARRAY[3, 1, 2]) second`);
     const listTargets = async (filter: AuditFilter) => {
-      const page = await db.journal.listAudit(createMemberScope('shop'), filter, {
+      const page = await journal.listAudit(createMemberScope('shop'), filter, {
         limit: 10,
         after: null,
       });

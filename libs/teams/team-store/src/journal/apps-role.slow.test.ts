@@ -1,9 +1,10 @@
+import { connectPostgres } from '@windlass/postgres';
+import { migrate } from '@windlass/postgres/migrate';
+import { alice, quietLog } from '@windlass/postgres/testing';
 import { createMetrics } from '@windlass/telemetry';
 import { queryOnce, testPostgres } from '@windlass/testkit';
 import { expect, it, onTestFinished } from 'vitest';
-import { connectPostgres, createJournal } from '../index.ts';
-import { alice, quietLog } from '../testing/test-database.ts';
-import { migrate } from './index.ts';
+import { createJournal } from './journal.ts';
 
 it('gives the apps a role that can add to the audit trail and prune it, but not unlock it', async () => {
   const database = await testPostgres({ migrated: false });

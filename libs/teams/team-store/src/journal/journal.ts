@@ -1,12 +1,14 @@
 /** The journal: its functions, bound to a pool. */
 
-import { bindAll } from '../bind.ts';
-import { fromJson } from '../column-values.ts';
-import type { Postgres } from '../connect.ts';
-import type { Actor } from '../contract.ts';
-import { lockName } from '../locks.ts';
-import { type Queryable } from '../query.ts';
-import { listServerRisks } from '../server-risks.ts';
+import type { Postgres } from '@windlass/postgres';
+import {
+  bindAll,
+  fromJson,
+  listServerRisks,
+  lockName,
+  type Queryable,
+} from '@windlass/postgres/sql';
+import type { Actor } from '@windlass/team-model';
 import type { AuditData, NewAuditEntry } from './contract.ts';
 import { listAudit } from './list-audit.ts';
 import { claimPruning, measureSizeBytes, prune, pruneAudit } from './prune.ts';

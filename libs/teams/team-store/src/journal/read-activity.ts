@@ -8,10 +8,10 @@
  */
 
 import { required } from '@windlass/base';
-import type { Postgres } from '../connect.ts';
-import type { Scope } from '../contract.ts';
+import type { Postgres } from '@windlass/postgres';
+import { sql } from '@windlass/postgres/sql';
+import type { Scope } from '@windlass/team-model';
 import { hasName } from '../list-in-scope.ts';
-import { sql } from '../query.ts';
 import { inScope, selectEntryHiddenFrom } from '../scope.ts';
 import type { ActivityFilter, ActivityRecord } from './contract.ts';
 

@@ -1,5 +1,5 @@
 /** Short forms of user IDs. See "Short names" in docs/reference/teams.md. */
-import { isUuid } from './ids.ts';
+import { isUuid } from '@windlass/base';
 
 /** The guides install Windlass here, and the platform chart adds the accounts of people. */
 const homeNamespace = 'windlass';

@@ -4,7 +4,7 @@
  * that runs again. Read next: docs/design-decisions/0109-handovers-and-retention.md.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { type Queryable, sql } from './query.ts';
+import { type Queryable, sql } from '@windlass/postgres/sql';
 
 /** Who has a namespace. The UID is missing until a worker of this version has listed it. */
 export type Holder = {

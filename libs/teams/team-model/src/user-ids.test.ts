@@ -1,5 +1,5 @@
+import { parseNameList } from '@windlass/base';
 import { expect, test } from 'vitest';
-import { parseNameList } from './name-list.ts';
 import { escapeInvisible, parseUserId } from './user-ids.ts';
 
 test.each([

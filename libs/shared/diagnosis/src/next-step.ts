@@ -3,7 +3,7 @@
  * CLI turns each into a command, and the console into a button, so no sentence contains a command.
  * Read next: libs/shared/diagnosis/src/commands.ts.
  */
-import type { TeamRole } from './team-roles.ts';
+import type { TeamRole } from '@windlass/team-model';
 
 /** Public, so never rename one. The descriptions are part of the OpenAPI document. */
 export const stepActions = {

@@ -9,12 +9,10 @@
  * Read next: apps/worker/src/previews/check-preview.ts.
  */
 import { isUuid } from '@windlass/base';
-import { bindAll } from './bind.ts';
-import type { Postgres } from './connect.ts';
+import type { Postgres } from '@windlass/postgres';
+import { bindAll, lockName, type Queryable, sql, toInterval } from '@windlass/postgres/sql';
 import { hideFromPreviews } from './handovers.ts';
-import { lockName } from './locks.ts';
 import { deleteHistory, listIngresses, selectRecordIds } from './preview-records.ts';
-import { type Queryable, sql, toInterval } from './query.ts';
 
 export const previewStates = ['free', 'opening', 'open', 'closing', 'occupied'] as const;
 

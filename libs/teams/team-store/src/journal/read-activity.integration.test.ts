@@ -1,13 +1,15 @@
 import { seededRandom } from '@windlass/base';
+import { everything, openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { everything, openTestDatabase, type TestDatabase } from '../testing/test-database.ts';
-import type { ActivityRecord } from './contract.ts';
-import { createJournal } from './journal.ts';
+import { type ActivityRecord, ActivityType } from './contract.ts';
+import { createJournal, type Journal } from './journal.ts';
 
 let db: TestDatabase;
+let journal: Journal;
 beforeAll(async () => {
   db = await openTestDatabase();
+  journal = createJournal(db.postgres);
 });
 afterAll(() => db.close());
 
@@ -16,7 +18,7 @@ const insert = `INSERT INTO activity (user_id, identifier, type, data)
 
 /** The newest ID, once no older transaction is running. */
 async function now(): Promise<string> {
-  return (await db.journal.readActivity(everything, {}, null, 10)).lastId;
+  return (await journal.readActivity(everything, {}, null, 10)).lastId;
 }
 
 describe('readActivity', () => {
@@ -26,12 +28,12 @@ describe('readActivity', () => {
     await slow.query('BEGIN');
     await slow.query(insert, ['slow']);
     await db.rows(insert, ['fast']);
-    const before = await db.journal.readActivity({ userId: 'feed' }, {}, start, 10);
+    const before = await journal.readActivity({ userId: 'feed' }, {}, start, 10);
     expect(before.items).toEqual([]);
     await slow.query('COMMIT');
     slow.release();
     const after = await eventually(async () => {
-      const feed = await db.journal.readActivity({ userId: 'feed' }, {}, before.lastId, 10);
+      const feed = await journal.readActivity({ userId: 'feed' }, {}, before.lastId, 10);
       expect(feed.items).toHaveLength(2);
       return feed;
     });
@@ -89,16 +91,16 @@ describe('readActivity', () => {
     const start = await now();
     for (const name of ['prune-1', 'prune-2', 'prune-3']) await db.rows(insert, [name]);
     const feed = await eventually(async () => {
-      const read = await db.journal.readActivity({ userId: 'feed' }, {}, start, 10);
+      const read = await journal.readActivity({ userId: 'feed' }, {}, start, 10);
       expect(read.items).toHaveLength(3);
       return read;
     });
     const [first, second] = feed.items;
     await db.rows(`UPDATE activity SET at = now() - interval '1 h' WHERE identifier <> 'prune-3'`);
-    const deleted = await db.journal.prune(60_000);
+    const deleted = await journal.prune(60_000);
     expect(deleted).toBeGreaterThanOrEqual(2);
     const after = (id: string | undefined) =>
-      db.journal.readActivity({ userId: 'feed' }, {}, id ?? '', 10);
+      journal.readActivity({ userId: 'feed' }, {}, id ?? '', 10);
     const kept = feed.items.slice(2);
     expect(await after(first?.id)).toMatchObject({ gap: true, items: kept });
     expect(await after(second?.id)).toMatchObject({ gap: false, items: kept });
@@ -115,13 +117,17 @@ describe('readActivity', () => {
     const start = await now();
     await db.rows(insert, ['restored']);
     const feed = await eventually(async () => {
-      const read = await db.journal.readActivity({ userId: 'feed' }, {}, start, 10);
+      const read = await journal.readActivity({ userId: 'feed' }, {}, start, 10);
       expect(read.items).toHaveLength(1);
       return read;
     });
     expect(feed.gap).toBe(false);
     await db.rows(`UPDATE activity SET at = now() - interval '1 h'`);
-    await db.journal.prune(60_000);
-    expect((await db.journal.readActivity({ userId: 'feed' }, {}, start, 10)).gap).toBe(true);
+    await journal.prune(60_000);
+    expect((await journal.readActivity({ userId: 'feed' }, {}, start, 10)).gap).toBe(true);
   });
+});
+
+it('has a type for each value that the table allows', async () => {
+  expect(await db.allowedBy('activity_type_check')).toEqual(new Set(Object.values(ActivityType)));
 });

@@ -1,7 +1,8 @@
 /** The search for a deployment or database by its name. */
-import type { NameSearch, Scope } from './contract.ts';
+
+import { type Alias, raw, type Sql, sql } from '@windlass/postgres/sql';
+import type { NameSearch, Scope } from '@windlass/team-model';
 import { selectShortName } from './list-in-scope.ts';
-import { type Alias, raw, type Sql, sql } from './query.ts';
 import { inScope } from './scope.ts';
 
 /** More than one match is an error that lists their namespaces. Nobody would read more of them. */

@@ -7,10 +7,16 @@
  * These subqueries only choose the index to scan. Each one checks the whole condition.
  */
 
-import type { Scope } from './contract.ts';
-import { type RawQueryable } from './hot-path.ts';
-import { limitBytes } from './pages.ts';
-import { type Alias, join, raw, type Sql, sql } from './query.ts';
+import {
+  type Alias,
+  join,
+  limitBytes,
+  type RawQueryable,
+  raw,
+  type Sql,
+  sql,
+} from '@windlass/postgres/sql';
+import type { Scope } from '@windlass/team-model';
 import { inScope } from './scope.ts';
 
 /** The SQL of a list. All parts are constants, and use the same alias for the table. */

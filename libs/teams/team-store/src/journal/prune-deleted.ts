@@ -2,8 +2,8 @@
  * Deletes the history of deleted deployments and databases. Each identifier stays, so that its
  * revision numbers keep growing. Read next: "Retention" in docs/schema.md.
  */
-import type { Postgres } from '../connect.ts';
-import { type Sql, sql, toInterval } from '../query.ts';
+import type { Postgres } from '@windlass/postgres';
+import { type Sql, sql, toInterval } from '@windlass/postgres/sql';
 import { batchRows, deleteInBatches } from './prune.ts';
 
 /** Resources per statement. A deployment has about 100 revisions at most. */

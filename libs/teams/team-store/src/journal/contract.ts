@@ -4,10 +4,9 @@
  *
  * The statements of the other stores write these rows, in the same transaction as the change.
  */
-import type { Actor, Role } from '../contract.ts';
 
-export const SubjectKind = { Deployment: 'deployment', Database: 'database' } as const;
-export type SubjectKind = (typeof SubjectKind)[keyof typeof SubjectKind];
+import type { SubjectKind } from '@windlass/postgres';
+import type { Actor, Role } from '@windlass/team-model';
 
 export type AuditRecord = {
   readonly id: string;
