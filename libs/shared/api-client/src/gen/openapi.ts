@@ -6050,7 +6050,7 @@ export interface components {
              *     - `restore-incomplete`: The restored data is incomplete. A retry accepts it.
              *     - `stop-rejected`: Kubernetes has rejected the attempt to stop it.
              *     - `failed`: It has failed for another reason.
-             *     - `unknown`: An earlier version of Windlass has finished it, and recorded no code.
+             *     - `unknown`: Another version of Windlass has finished it, with no code or with one that this version lacks.
              * @enum {string}
              */
             code?: "done" | "cancelled" | "superseded" | "deadline" | "dependency-failed" | "write-rejected" | "quota-exceeded" | "backups-unavailable" | "resource-missing" | "resource-replaced" | "manifest-needed" | "record-lost" | "volumes-lost" | "data-exists" | "data-not-kept" | "login-missing" | "precondition-failed" | "operator-failed" | "change-undone" | "changed-outside" | "restore-incomplete" | "stop-rejected" | "failed" | "unknown";
