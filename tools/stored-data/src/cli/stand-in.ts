@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { assert, isObject } from '@windlass/base';
+import { assert } from '@windlass/base';
 import { plainEnv, succeed } from '@windlass/testkit';
 
 export const apiUrl = 'http://windlass.test';
@@ -28,7 +28,7 @@ export async function startStandIn(): Promise<StandIn> {
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = server.address();
-  assert(isObject(address), 'the server has a port');
+  assert(address !== null && typeof address === 'object', 'the server has a port');
   const issuer = `http://127.0.0.1:${address.port}`;
   return {
     issuer,

@@ -92,12 +92,13 @@ async function readCluster(api: Api, kubectl: Kubectl): Promise<object> {
   };
 }
 
+const isNoise = (line: string) => /^(?:$|--|\\|SET transaction_timeout)/.test(line);
+
 /** As plain statements, without the commands and settings that only psql 18 understands. */
 async function dump(databaseUrl: string): Promise<string> {
   const PATH = [dirname(locateServers().path('postgres')), process.env['PATH']].join(delimiter);
   const args = ['--inserts', '--no-owner', '--no-privileges', databaseUrl];
   const text = await succeed('pg_dump', args, { env: { ...plainEnv(), PATH } });
-  const isNoise = (line: string) => /^(?:$|--|\\|SET transaction_timeout)/.test(line);
   const lines = text.split('\n').filter((line) => !isNoise(line));
   return `${lines.join('\n')}\n`;
 }
