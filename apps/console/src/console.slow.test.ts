@@ -130,11 +130,13 @@ function firstVisit(): void {
     );
     await page.keyboard.press('Escape');
     await link(page, 'Databases').click();
-    await button(page, 'Sign in again').waitFor();
+    await sees(page.getByRole('alert').first(), /session has expired/);
     expect(await findDefects(page)).toEqual([]);
     await button(page, 'Sign in again').click();
+    await expect.poll(() => isExpired).toBe(false);
     await page.getByRole('heading', { name: 'Databases' }).waitFor();
-    await sees(page, /^(?!.*session has expired)/s);
+    await loaded(page);
+    await expect.poll(() => page.getByRole('alert').allInnerTexts()).toEqual([]);
   });
 }
 

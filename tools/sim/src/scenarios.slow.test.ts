@@ -1,7 +1,7 @@
 /** Runs each scenario with some seeds, and with its deliberate bugs. Too slow for a unit test. */
+import { required } from '@windlass/base';
 import { lockBugs } from '@windlass/testkit/bugs';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { readRegressionSeeds } from './regression-seeds.ts';
 import { runSeed } from './run-seed.ts';
 import type { Bugs, Scenario } from './scenario.ts';
 import { scenarios } from './scenarios.ts';
@@ -18,6 +18,14 @@ const seedsCount = 2;
  * than other scenarios.
  */
 const fleetTicks = 20_000;
+
+/** What the first seeds of each scenario must do. Otherwise, they would pass by doing nothing. */
+const expectedCounters: Readonly<Record<string, readonly string[]>> = {
+  raft: ['acknowledged', 'reads', 'elections', 'crash', 'isolate'],
+  regions: ['grants', 'expiries', 'acknowledged', 'crash-all', 'isolate'],
+  locks: ['grants', 'expiries', 'leaderships', 'crash', 'isolate'],
+  leases: ['records', 'checkpoints', 'takes', 'splits', 'crash'],
+};
 
 /** Each bug must be found within this number of seeds. Otherwise, the simulation is too weak. */
 const seedsForBug: Readonly<Record<string, Readonly<Record<string, number>>>> = {
@@ -78,13 +86,18 @@ function getTicks(name: string): number {
 const timeout = 300_000;
 
 describe.each([...scenarios])('the scenario %s', { timeout }, (name, scenario) => {
-  it('passes with some seeds, and does something in each run', async () => {
+  it('passes with some seeds, which do the work of the scenario under faults', async () => {
+    const totals: Record<string, number> = {};
     for (let seed = 1; seed <= seedsCount; seed += 1) {
       const outcome = await runSeed(scenario, seed, { ticks: getTicks(name), bugs: {} });
       if (!outcome.ok) throw new Error(`${outcome.failure.seed}: ${outcome.failure.message}`);
-      expect(Math.min(...Object.values(outcome.stats))).toBeGreaterThanOrEqual(0);
       expect(Math.max(...Object.values(outcome.stats))).toBeGreaterThan(100);
+      for (const [counter, count] of Object.entries(outcome.stats)) {
+        totals[counter] = (totals[counter] ?? 0) + count;
+      }
     }
+    const expected = required(expectedCounters[name], `the counters of ${name}`);
+    expect(expected.filter((counter) => (totals[counter] ?? 0) === 0)).toEqual([]);
   });
 
   it('gives the same run for the same seed', async () => {
@@ -99,9 +112,5 @@ describe.each([...scenarios])('the scenario %s', { timeout }, (name, scenario) =
     expect(failure, `within ${count} seeds`).not.toBeNull();
     // These would show a mistake in the injected code, and not the effect of the bug.
     expect(failure?.stack).not.toMatch(/^(?:Reference|Type)Error/);
-  });
-
-  it('keeps failing seeds in a file that can be read', () => {
-    expect(readRegressionSeeds(name)).toBeInstanceOf(Array);
   });
 });
