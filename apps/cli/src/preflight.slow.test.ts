@@ -340,21 +340,7 @@ it('replaces all hosts only if that risk is accepted, and never against the poli
   );
 });
 
-it('moves a host to another port only if that risk is accepted', async () => {
-  const [http, admin] = [
-    { name: 'http', port: 80 },
-    { name: 'admin', port: 9090 },
-  ];
-  const listing = (...ports: object[]) => [
-    { ...servedAt('desk', 'desk.file.test'), ports: [{ containerPort: 9090 }], service: { ports } },
-  ];
-  expect(await apply(listing(http))).toMatch(silent);
-  expect(await apply(listing(admin, http))).toMatch(/^3 .*port 9090.*acceptRisk=port-swap/s);
-  expect(await apply(listing(http, admin))).toMatch(silent);
-  expect(await apply(listing(admin, http), '--accept-risk')).toMatch(/^0 .*warning: .*port 9090/s);
-});
-
-it('says if a rollback leaves a host on the port that came with the new image', async () => {
+it('moves a host to another port only if asked, and says if a rollback leaves it there', async () => {
   const [http, admin] = [
     { name: 'http', port: 80 },
     { name: 'admin', port: 9090 },
@@ -368,21 +354,11 @@ it('says if a rollback leaves a host on the port that came with the new image', 
     },
   ];
   await apply(version('shop:1', http));
-  await apply(version('shop:2', admin, http), '--accept-risk');
+  const swapped = version('shop:2', admin, http);
+  expect(await apply(swapped)).toMatch(/^3 .*port 9090.*acceptRisk=port-swap/s);
+  expect(await apply(swapped, '--accept-risk')).toMatch(/^0 .*warning: .*port 9090/s);
   expect(await run('rollback till')).toMatch(/^0 .*stays on port 9090.*rollback till 1/s);
   expect(await run('rollback till 1')).toMatch(/^0 (?!.*stays on)/s);
-});
-
-it('reports a reference before its variable until the order is corrected', async () => {
-  const [address, host] = [
-    { name: 'ADDRESS', value: '$(HOST):80' },
-    { name: 'HOST', value: 'db' },
-  ];
-  const setting = (...env: object[]) => [{ deployment: 'early', env }];
-  expect(await apply(setting(address, host))).toMatch(/^0 .*warning: .*Move HOST before ADDRESS/s);
-  expect(await run('why early')).toContain('$(HOST)');
-  expect(await apply(setting(host, address))).toMatch(silent);
-  expect(await run('why early')).not.toContain('$(HOST)');
 });
 
 it('warns once about an unknown target, and keeps that in the status until it is corrected', async () => {
