@@ -1,7 +1,7 @@
 /**
  * The name of a file decides its project. `make test` runs `unit` (no servers) and `integration`
- * (real servers through @windlass/testkit), and `make test-slow` the rest. `vitest run <path>` runs
- * the tests under a path, of any project.
+ * (real servers through @windlass/testkit), `make test-slow` and `make test-nightly` the rest.
+ * `vitest run <path>` runs the tests under a path, of any project.
  */
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
@@ -47,6 +47,9 @@ const common = {
   // Nx sets FORCE_COLOR to `true`: programs that a test starts would colour what the test reads.
   env: { FORCE_COLOR: '0', ...fewerCollectionsEnv },
   execArgv: [fewerCollectionsFlag],
+  // Node.js loads the tests itself, as it loads the apps. Vite would transform each module in every
+  // run, and Node.js couldn't cache the compiled code. In return, `vi.mock` doesn't work.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
   expect: { poll: { timeout: 20_000 } },
   // The summary of `make test` has a failure's message without its diff. By default, that message
   // shortens a value of more than 40 characters to something like `[ Array(1) ]`.
