@@ -10,7 +10,7 @@ node := @sh tools/stack/stack.sh prepare && node_modules/.bin/node --disable-sig
 export NODE_COMPILE_CACHE ?= $(CURDIR)/node_modules/.cache/node
 
 .DEFAULT_GOAL := help
-.PHONY: help run stop restart status logs run-api run-worker run-watcher run-reconciler run-lockmgr leader lint test test-slow verify docs docs-site clean nemesis bench release \
+.PHONY: help run stop restart status logs run-api run-worker run-watcher run-reconciler run-lockmgr leader lint test test-slow test-nightly verify docs docs-site clean nemesis bench release \
 	build deploy build-and-deploy setup run-lease-consumer test-shards test-workers test-all monitor metadata test-upgrade test-cluster coverage soak
 
 # `##@` starts a group, `##` describes a command.
@@ -56,8 +56,10 @@ lint: ## Run the static checks: format, lint rules, imports, unused code, docume
 	$(node) tools/check/src/test.ts lint
 test: ## Check the types, and run the tests of every system (a few minutes)
 	$(node) tools/check/src/test.ts test
-test-slow: ## Run all other tests: long outages, the browser, other languages (up to an hour on two cores)
-	$(node) tools/check/src/test.ts test-slow
+test-slow: ## Run the long tests: outages, the browser, other languages (over half an hour on two cores; SUITE=locks: one suite)
+	$(node) tools/check/src/test.ts test-slow $(SUITE)
+test-nightly: ## Test our own tools and the guides, and repeat tests with Helm 3 and PgBouncer
+	$(node) tools/check/src/test.ts test-nightly
 test-cluster: ## Test a release on real pods (CONTEXT=kind-kind REGISTRY=localhost:5001; ONLY=locks: one suite)
 	$(node) tools/cluster-test/src/main.ts
 coverage: ## Run the tests, and write a coverage report to coverage/ (LEVEL=unit, integration or slow; ARGS=libs/locks/raft: only this folder)

@@ -11,6 +11,11 @@ permissions:
   contents: read
 
 jobs:
+  tools:
+    uses: ./.github/workflows/tests.yml
+    with:
+      jobs: '["test-nightly"]'
+
   long:
     strategy:
       fail-fast: false
@@ -20,7 +25,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 100
     steps:
-      # With the tags, because the upgrade starts from the last release.
+      # With the history, because the upgrade starts from the baseline.
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           fetch-depth: 0

@@ -18,7 +18,14 @@ import {
 } from '@windlass/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type AccessRequest, listDeniedRequests, of } from './testing/access-reviews.ts';
-import { chartDir, helmNames, render, repositoryDir, tryRender } from './testing/charts.ts';
+import {
+  chartDir,
+  helmNames,
+  render,
+  repositoryDir,
+  testedHelm,
+  tryRender,
+} from './testing/charts.ts';
 import { startContainer } from './testing/container.ts';
 import { buildWithoutDocker, readDockerfile } from './testing/dockerfile.ts';
 import { createKubectl } from './testing/kubectl.ts';
@@ -28,7 +35,8 @@ import { missingMetrics } from './testing/scraped-metrics.ts';
 const chart = 'lease-consumer';
 const name = 'windlass-lease-consumer';
 
-describe.each(helmNames)('with %s the chart', (helm) => {
+describe(`with ${testedHelm} the chart`, () => {
+  const helm = testedHelm;
   it('renders its defaults and the example of a region', async () => {
     const kinds = (await render(chart, { helm })).map(({ kind }) => kind).sort();
     expect(kinds).toEqual([

@@ -12,6 +12,7 @@ import {
   helmNames,
   parseManifests,
   render,
+  testedHelm,
   tryRender,
 } from './testing/charts.ts';
 import { createKubectl } from './testing/kubectl.ts';
@@ -20,7 +21,8 @@ import { getContainer, getEnvironment, getPodSpec, only } from './testing/manife
 const namespace = 'lockmgr-us-east';
 const peerTokenPath = '/etc/lockmgr-peers/token';
 
-describe.each(helmNames)('with %s the chart', (helm) => {
+describe(`with ${testedHelm} the chart`, () => {
+  const helm = testedHelm;
   it('renders its defaults and the example of a region', async () => {
     const kinds = (await render('lockmgr', { helm })).map(({ kind }) => kind).sort();
     expect(kinds).toEqual([

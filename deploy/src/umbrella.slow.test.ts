@@ -9,9 +9,9 @@ import {
   type ChartName,
   chartDir,
   chartNames,
-  helmNames,
   parseManifests,
   render,
+  testedHelm,
   tryRender,
 } from './testing/charts.ts';
 import { getContainer, type Manifest, only } from './testing/manifest.ts';
@@ -71,7 +71,8 @@ function listPods(objects: readonly Manifest[]) {
   return objects.flatMap((each) => (each.kind === 'Pod' ? each : (each.spec?.template ?? [])));
 }
 
-describe.each(helmNames)('with %s', (helm) => {
+describe(`with ${testedHelm}`, () => {
+  const helm = testedHelm;
   const run = (...args: readonly string[]) => succeed(locateServers().path(helm), args);
   const renderUmbrella = async (chart: ChartName) =>
     parseManifests(

@@ -25,6 +25,10 @@ export type ChartName = (typeof chartNames)[number] | 'platform';
 export const helmNames = ['helm', 'helm3'] as const;
 export type HelmName = (typeof helmNames)[number];
 
+/** `make test-nightly` repeats some tests with Helm 3. Tests that guard data use all `helmNames`. */
+export const testedHelm: HelmName =
+  process.env['WINDLASS_TEST_HELM'] === 'helm3' ? 'helm3' : 'helm';
+
 /** By default, Helm assumes an older Kubernetes version than the charts support. */
 const kubernetesVersion = pinnedVersion(
   readFileSync(join(infraModuleDir, 'go.mod'), 'utf8'),

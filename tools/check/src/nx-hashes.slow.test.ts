@@ -23,16 +23,16 @@ const suiteTargets = slowSuites.map((suite) => `slow-${suite}`);
 const changes: readonly (readonly [string, readonly string[]])[] = [
   [
     'libs/streams/kinesis-consumer/src/new.ts',
-    ['windlass:slow-charts', 'windlass:slow-streams', 'windlass:slow-tools'],
+    ['windlass:slow-platform', 'windlass:slow-streams', 'windlass:slow-tools'],
   ],
   [
     // Tests of the control plane start lock nodes, although no app of it imports Raft.
     'libs/locks/raft/src/new.ts',
     [
       'raft:test',
-      'windlass:slow-charts',
       'windlass:slow-control-plane',
       'windlass:slow-locks',
+      'windlass:slow-platform',
       'windlass:slow-tools',
     ],
   ],
@@ -41,12 +41,15 @@ const changes: readonly (readonly [string, readonly string[]])[] = [
     [
       'deploy:bundle',
       'windlass:pgbouncer',
-      'windlass:slow-charts',
       'windlass:slow-control-plane',
+      'windlass:slow-platform',
       'windlass:slow-tools',
     ],
   ],
-  ['libs/locks/wal/src/new.slow.test.ts', ['windlass:slow-locks', 'windlass:slow-tools']],
+  [
+    'libs/locks/wal/src/new.slow.test.ts',
+    ['windlass:slow-locks', 'windlass:slow-platform', 'windlass:slow-tools'],
+  ],
 ];
 
 it('a task only runs again after a change of its inputs', () => {

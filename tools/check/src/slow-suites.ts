@@ -4,19 +4,24 @@
  */
 import { globSync } from 'node:fs';
 
-/** By suite, how the paths of its files start. All other files belong to the control plane. */
+/**
+ * By suite, how the paths of its files start. The first match counts, and all other files belong to
+ * the control plane.
+ */
 const pathPrefixes = {
   locks: ['apps/lockmgr-node/', 'libs/locks/'],
   streams: ['apps/lease-consumer/', 'libs/streams/'],
-  charts: ['deploy/'],
-  tools: [
-    'tools/',
-    'libs/shared/testkit/',
-    // These tests of the control plane also start a lease consumer. In the control plane's suite,
-    // they would make each change of the streams repeat that whole suite.
+  // These need several systems. In the suite of one, each change of another would repeat that suite.
+  platform: [
+    'deploy/',
     'apps/api/src/streams/',
     'apps/cli/src/advice.',
+    // Although they are in tools/, these guard the apps' bundles, locks and records.
+    'tools/check/src/bundle/',
+    'tools/sim/',
+    'tools/streams/resharding.',
   ],
+  tools: ['tools/', 'libs/shared/testkit/'],
 };
 
 const defaultSuite = 'control-plane';

@@ -1,4 +1,4 @@
-/** What `make lint`, `make test` and `make test-slow` run. */
+/** What `make lint`, `make test`, `make test-slow` and `make test-nightly` run. */
 import { slowSuites } from './slow-suites.ts';
 import { type Summary, summarizeChecks, summarizeTests, type Task } from './test-summary.ts';
 
@@ -12,6 +12,13 @@ export type Level = {
   readonly slowestFilesMax: number;
   readonly summarize: (tasks: readonly Task[], isSuccess: boolean) => Summary;
 };
+
+/** Tests of our own tools, and repetitions with other versions of a program. */
+const nightlyTargets = ['slow-tools', 'helm3', 'pgbouncer'];
+
+const slowTargets = slowSuites
+  .map((suite) => `slow-${suite}`)
+  .filter((target) => !nightlyTargets.includes(target));
 
 /** By the name of the make target. */
 export const levels: Readonly<Record<string, Level>> = {
@@ -30,10 +37,32 @@ export const levels: Readonly<Record<string, Level>> = {
     summarize: summarizeTests,
   },
   'test-slow': {
-    targets: ['before-slow-tests', ...slowSuites.map((suite) => `slow-${suite}`), 'pgbouncer'],
+    targets: ['before-slow-tests', ...slowTargets],
     logFile: '.windlass/test-slow.log',
     progressIntervalMs: 120_000,
     slowestFilesMax: 20,
     summarize: summarizeTests,
   },
+  'test-nightly': {
+    targets: nightlyTargets,
+    logFile: '.windlass/test-nightly.log',
+    progressIntervalMs: 120_000,
+    slowestFilesMax: 10,
+    summarize: summarizeTests,
+  },
 };
+
+/**
+ * The targets of a level, without those of the other suites.
+ *
+ * @throws Error if the level has no such suite
+ */
+export function selectTargets({ targets }: Level, suite: string | undefined): readonly string[] {
+  if (suite === undefined) return targets;
+  const suites = targets.filter((target) => target.startsWith('slow-'));
+  if (!suites.includes(`slow-${suite}`)) {
+    const names = suites.map((target) => target.replace('slow-', ''));
+    throw new Error(`SUITE must be one of ${names.join(', ')}, not ${suite}.`);
+  }
+  return targets.filter((target) => !suites.includes(target) || target === `slow-${suite}`);
+}

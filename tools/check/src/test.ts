@@ -1,6 +1,6 @@
 /**
- * `make lint`, `make test` and `make test-slow`, whose name is the argument. Runs the Nx targets
- * that test-levels.ts lists. Their output goes to a log, and only the results are printed.
+ * `make lint` and the levels of tests: node tools/check/src/test.ts LEVEL [SUITE]. Runs the Nx
+ * targets that test-levels.ts lists. Their output goes to a log, and only the results are printed.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,11 +9,13 @@ import { resolve } from 'node:path';
 import { formatDuration, required } from '@windlass/base';
 import { formatFinding } from './finding.ts';
 import { checkLockFile } from './install.ts';
-import { levels } from './test-levels.ts';
+import { levels, selectTargets } from './test-levels.ts';
 import { describeSlowestFiles, describeTask, type Task } from './test-summary.ts';
 import { toolEnvironment } from './tool-path.ts';
 
-const level = required(levels[process.argv[2] ?? ''], 'lint, test or test-slow as the argument');
+const [levelName = '', suite] = process.argv.slice(2);
+const level = required(levels[levelName], 'a level, such as test, as the argument');
+const targets = selectTargets(level, suite);
 
 /** Only stops a run that hangs, early enough to name the task before CI's limit of 90 minutes. */
 const deadlineMs = 70 * 60_000;
@@ -43,7 +45,7 @@ for (const problem of problems) console.error(problem);
 console.log(`The full log is in ${level.logFile}`);
 const tasks = new Map<string, Task>();
 let isSuccess = true;
-for (const target of problems.length === 0 ? level.targets : []) {
+for (const target of problems.length === 0 ? targets : []) {
   if (!stopping.signal.aborted && !(await runTarget(target))) isSuccess = false;
 }
 for (const reason of new Set(read(level.logFile).match(/^Skipped\. .*/gm))) console.log(reason);

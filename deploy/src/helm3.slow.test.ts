@@ -1,6 +1,0 @@
-import { describe } from 'vitest';
-import { testHelmVersion } from './testing/helm-version.ts';
-
-describe('with Helm 3', () => {
-  testHelmVersion('helm3');
-});
