@@ -1,4 +1,5 @@
 /** What `make lint`, `make test`, `make test-slow` and `make test-nightly` run. */
+import { fail, ok, type Result } from '@windlass/base';
 import { slowSuites } from './slow-suites.ts';
 import { type Summary, summarizeChecks, summarizeTests, type Task } from './test-summary.ts';
 
@@ -52,17 +53,16 @@ export const levels: Readonly<Record<string, Level>> = {
   },
 };
 
-/**
- * The targets of a level, without those of the other suites.
- *
- * @throws Error if the level has no such suite
- */
-export function selectTargets({ targets }: Level, suite: string | undefined): readonly string[] {
-  if (suite === undefined) return targets;
+/** The targets of a level, without those of the other suites. Fails if it has no such suite. */
+export function selectTargets(
+  { targets }: Level,
+  suite: string | undefined,
+): Result<readonly string[], string> {
+  if (suite === undefined) return ok(targets);
   const suites = targets.filter((target) => target.startsWith('slow-'));
   if (!suites.includes(`slow-${suite}`)) {
     const names = suites.map((target) => target.replace('slow-', ''));
-    throw new Error(`SUITE must be one of ${names.join(', ')}, not ${suite}.`);
+    return fail(`SUITE must be one of ${names.join(', ')}, not ${suite}.`);
   }
-  return targets.filter((target) => !suites.includes(target) || target === `slow-${suite}`);
+  return ok(targets.filter((target) => !suites.includes(target) || target === `slow-${suite}`));
 }

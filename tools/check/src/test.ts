@@ -16,6 +16,10 @@ import { toolEnvironment } from './tool-path.ts';
 const [levelName = '', suite] = process.argv.slice(2);
 const level = required(levels[levelName], 'a level, such as test, as the argument');
 const targets = selectTargets(level, suite);
+if (!targets.ok) {
+  console.error(targets.error);
+  process.exit(2);
+}
 
 /** Only stops a run that hangs, early enough to name the task before CI's limit of 90 minutes. */
 const deadlineMs = 70 * 60_000;
@@ -45,7 +49,7 @@ for (const problem of problems) console.error(problem);
 console.log(`The full log is in ${level.logFile}`);
 const tasks = new Map<string, Task>();
 let isSuccess = true;
-for (const target of problems.length === 0 ? targets : []) {
+for (const target of problems.length === 0 ? targets.value : []) {
   if (!stopping.signal.aborted && !(await runTarget(target))) isSuccess = false;
 }
 for (const reason of new Set(read(level.logFile).match(/^Skipped\. .*/gm))) console.log(reason);
