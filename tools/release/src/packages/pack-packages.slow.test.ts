@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
+import type { CheckResult } from '@arethetypeswrong/core';
 import {
   eventually,
   type LockmgrCluster,
@@ -61,11 +61,26 @@ it('returns the paths of the files', () => {
   expect(packed).toEqual(names.map(getFile));
 });
 
+/** In another process: with Vitest's condition `development`, attw exports sources that Node.js refuses. */
+async function checkTypes(file: string): Promise<CheckResult> {
+  const program = `
+    import { readFileSync } from 'node:fs';
+    import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
+    const tarball = new Uint8Array(readFileSync(process.argv[1]));
+    const { types, problems } = await checkPackage(createPackageFromTarballData(tarball));
+    console.log(JSON.stringify({ types, problems }));`;
+  const args = ['--input-type=module', '--eval', program, file];
+  const { stdout } = await promisify(execFile)(process.execPath, args, {
+    cwd: import.meta.dirname,
+  });
+  return JSON.parse(stdout);
+}
+
 describe.each(names)('@windlass/%s', (name) => {
   it('passes publint, and attw for ES modules', async () => {
     const tarball = new Uint8Array(readFileSync(getFile(name)));
     expect((await publint({ pack: { tarball: tarball.buffer } })).messages).toEqual([]);
-    const checked = await checkPackage(createPackageFromTarballData(tarball));
+    const checked = await checkTypes(getFile(name));
     // The same as `attw --profile esm-only`.
     const isForEsm = (problem: object) =>
       !('resolutionKind' in problem && /^node(?:10|16-cjs)$/.test(String(problem.resolutionKind)));
