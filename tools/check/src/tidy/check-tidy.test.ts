@@ -32,6 +32,10 @@ describe('tidy', () => {
       "const advice = 'Run `windlass why`.';",
       'puts a command into a message: add a NextStep instead',
     ],
+    [
+      'afterEach(cleanUp);',
+      'only adds the hook to the first test file that imports it: use onTestFinished',
+    ],
   ])('finds %s', (line, message) => {
     const text = `// First.\n${line}\n`;
     expect(findings({ 'libs/base/src/a.ts': text })).toEqual([`libs/base/src/a.ts:2: ${message}`]);

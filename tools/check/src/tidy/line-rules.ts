@@ -48,6 +48,12 @@ const rules: readonly LineRule[] = [
     message: 'puts a command into a message: add a NextStep instead',
     appliesTo: isServerCode,
   },
+  {
+    // Test files share a process, which loads such a module once. The cluster's suites don't.
+    pattern: /^(?:before|after)(?:Each|All)\(/,
+    message: 'only adds the hook to the first test file that imports it: use onTestFinished',
+    appliesTo: (path) => /(?<!\.test)\.tsx?$/.test(path) && !path.startsWith('tools/cluster-test/'),
+  },
 ];
 
 export function lineFindings(path: string, text: string): readonly Finding[] {

@@ -12,7 +12,7 @@ import {
   testNats,
 } from '@windlass/testkit';
 import type { JetStreamManager } from 'nats';
-import { afterEach } from 'vitest';
+import { onTestFinished } from 'vitest';
 import { type Bus, type ConnectOptions, connectNats } from '../connection/bus.ts';
 import { type ConsumeOptions, type Consumption, consume } from '../consume/consume.ts';
 import { encodeMessage } from '../message.ts';
@@ -21,15 +21,9 @@ import { type Publication, publish } from '../publish/publish.ts';
 import { workerStreams } from '../streams/definitions.ts';
 import { ensureStreams } from '../streams/ensure.ts';
 
-const cleanUps: (() => Promise<unknown>)[] = [];
-
-afterEach(async () => {
-  for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
-});
-
 /** Runs after the test, before the functions that were added earlier. */
 export function afterTest(cleanUp: () => Promise<unknown>): void {
-  cleanUps.push(cleanUp);
+  onTestFinished(async () => void (await cleanUp()));
 }
 
 type LogLine = Readonly<Record<string, unknown>> & { readonly msg: string };
