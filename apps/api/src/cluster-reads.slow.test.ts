@@ -132,7 +132,9 @@ describe('the cluster endpoints of a deployment', () => {
       { deadlineMs: rolloutDeadlineMs },
     );
     // KWOK's pods have no logs.
-    const podLogs = vi.spyOn(api.kube(), 'podLogs').mockResolvedValue('hunter2\n');
+    const podLogs = vi
+      .spyOn(api.kube(), 'podLogs')
+      .mockResolvedValue({ text: 'hunter2\n', cutLines: 0 });
     onTestFinished(() => podLogs.mockRestore());
     const read = (query: string) => api.call('alice', 'GET', `${path}?${query}`);
     expect((await read(`pod=${own}&tailLines=5`)).body).toBe('hunter2\n');
@@ -216,7 +218,9 @@ describe('the cluster endpoints of a database', () => {
       const { items } = (await api.call('alice', 'GET', `${path}/pods`)).body;
       expect(items).toMatchObject([{ name: `${resourceName}-0`, revision: null, ready: true }]);
     });
-    const podLogs = vi.spyOn(api.kube(), 'podLogs').mockResolvedValue('ready\n');
+    const podLogs = vi
+      .spyOn(api.kube(), 'podLogs')
+      .mockResolvedValue({ text: 'ready\n', cutLines: 0 });
     onTestFinished(() => podLogs.mockRestore());
     const logs = await api.call('alice', 'GET', `${path}/logs?allPods=true`);
     expect(logs.body).toBe(`${resourceName}-0 ready\n`);

@@ -187,8 +187,8 @@ async function findMark(kube: KubeClient, database: DatabaseRecord, resource: Ku
   const { pod, ...lines } = source;
   const options = { namespace, ...lines, limitBytes: logBytesMax, deadlineMs: clusterDeadlineMs };
   // A restore is needed most when the original's node is down.
-  const log = await kube.podLogs({ name: pod.metadata.name ?? '', ...options }).catch(() => '');
-  return backups.restore?.readMark(resource, log) ?? saved;
+  const log = await kube.podLogs({ name: pod.metadata.name ?? '', ...options }).catch(() => null);
+  return backups.restore?.readMark(resource, log?.text ?? '') ?? saved;
 }
 
 function requireInWindow(time: string, { earliest, latest }: RecoveryWindow): void {

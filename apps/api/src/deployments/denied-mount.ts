@@ -48,7 +48,7 @@ export async function readDeniedMount(
   const log = await fromCluster(
     requireKube(deps.kube).podLogs({ ...source, ...logLimits, signal }),
   );
-  return findDeniedMount(pod, container, log);
+  return findDeniedMount(pod, container, log.text);
 }
 
 async function readFailedReleasePod(

@@ -56,7 +56,7 @@ export function logQuery(tailLinesDefault?: number) {
 export type LogQuery = Static<ReturnType<typeof logQuery>>;
 
 export const logDescription =
-  'At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. The log of a container that has exited ends with its termination message. Each read is recorded in the audit trail.';
+  'At most the last 256 KiB for each pod: X-Notice says what was cut. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. The log of a container that has exited ends with its termination message. Each read is recorded in the audit trail.';
 
 export const logResponses = {
   200: {
@@ -66,7 +66,7 @@ export const logResponses = {
       'X-Container': responseHeader('The container that was read in each of them.'),
       'X-Pod-Count': responseHeader('The total number of pods, whether read or not.'),
       'X-Notice': responseHeader(
-        'For users: which pods were skipped, or that the lines are saved ones.',
+        'For users: which pods were skipped, which lines were cut, or that the lines are saved ones.',
       ),
       'X-Saved-Revision': responseHeader(
         'Only for the saved lines of a deployment: their revision.',
@@ -115,9 +115,14 @@ export async function sendLogs(
     const read = { kube, namespace, targets: chosen, options, prefixWithPod: allPods };
     const { caller } = reply.request;
     if (!follow) return readLogs(read);
-    return streams.open({ caller, namespace, read, isVisible, signal: whenClosed(reply) });
+    const signal = whenClosed(reply);
+    return {
+      text: await streams.open({ caller, namespace, read, isVisible, signal }),
+      notices: [],
+    };
   };
-  const { body, targets, notices } = await openOnRespondingNode(query, source, open);
+  const { body, targets, notices: skipped } = await openOnRespondingNode(query, source, open);
+  const notices = [...skipped, ...body.notices];
   // If this fails, the end of the error response closes a followed log.
   await source.audit();
   if (notices.length > 0) reply.header('x-notice', notices.join(' '));
@@ -128,7 +133,7 @@ export async function sendLogs(
     .header('x-container', targets.map((target) => target.container).join(','))
     .header('x-pod-count', source.pods.length)
     .type(`${follow ? 'text/event-stream' : 'text/plain'}; charset=utf-8`)
-    .send(body);
+    .send(body.text);
 }
 
 export function rejectContradictions(query: LogQuery): void {

@@ -142,12 +142,24 @@ function createLogRead(names: readonly string[], kube: Partial<KubeClient>): Log
   return { kube: kube as KubeClient, namespace: 'shop', targets, options: {}, prefixWithPod: true };
 }
 
+it('says how many lines of which pod were cut', async () => {
+  const podLogs: KubeClient['podLogs'] = async ({ name }) => ({
+    text: '',
+    cutLines: name.length - 1,
+  });
+  expect((await readLogs(createLogRead(['a', 'long'], { podLogs }))).notices).toEqual([
+    expect.stringMatching(/^Cut 3 older lines of pod long, because/),
+  ]);
+});
+
+const toPodLog = (text: string) => ({ text, cutLines: 0 });
+
 it('names the pod in each line, and only fails if all pods do', async () => {
   const texts: Record<string, string> = { a: 'one\n\ntwo\r\n', quiet: '', b: 'cut' };
   const kube: Partial<KubeClient> = {
-    podLogs: async ({ name }) => texts[name] ?? Promise.reject(noKubelet),
+    podLogs: async ({ name }) => toPodLog(texts[name] ?? (await Promise.reject(noKubelet))),
   };
-  expect(await readLogs(createLogRead(['a', 'quiet', 'lost', 'b'], kube))).toBe(
+  expect((await readLogs(createLogRead(['a', 'quiet', 'lost', 'b'], kube))).text).toBe(
     `a one\na \na two\nlost windlass: ${unavailable('lost')}\nb cut\n`,
   );
   await expect(readLogs(createLogRead(['lost'], kube))).rejects.toMatchObject({
@@ -173,7 +185,7 @@ describe('with a lost node', () => {
     const timeout = { operation: 'logs', status: 0, reason: 'DeadlineExceeded', message: 'slow' };
     const podLogs: KubeClient['podLogs'] = async ({ name }) => {
       seen.push(name);
-      return name === 'fine' ? 'text' : Promise.reject(new KubeError(timeout));
+      return name === 'fine' ? toPodLog('text') : Promise.reject(new KubeError(timeout));
     };
     const reply = {
       request: {},
@@ -210,9 +222,10 @@ describe('with a lost node', () => {
 
 it("doesn't return the kubelet's error as a log", async () => {
   const error = 'unable to retrieve container logs for containerd://4f1';
-  const read = (text: string) => readLogs(createLogRead(['a'], { podLogs: async () => text }));
+  const read = (text: string) =>
+    readLogs(createLogRead(['a'], { podLogs: async () => toPodLog(text) }));
   await expect(read(error)).rejects.toMatchObject({ code: 'unavailable' });
-  expect(await read(`${error}\n`)).toBe(`a ${error}\n`);
+  expect((await read(`${error}\n`)).text).toBe(`a ${error}\n`);
   // A container can print this too, and an error response has no audit entry.
   await expect(read(`${error} hunter2`)).rejects.not.toThrow('hunter2');
 });
@@ -229,8 +242,8 @@ describe('a termination message', () => {
 
   /** The same log, read once and followed. @param log null if the kubelet has lost it */
   async function readBothWays(from: Pod, log: string | null, query: LogQuery = {}) {
-    const podLogs = async () => log ?? Promise.reject(noKubelet);
-    const followPodLogs = async () => Readable.from([await podLogs()]);
+    const podLogs = async () => toPodLog(log ?? (await Promise.reject(noKubelet)));
+    const followPodLogs = async () => Readable.from([(await podLogs()).text]);
     const [target] = chooseLogs([from], query);
     assert(target);
     const read = {
@@ -246,7 +259,7 @@ describe('a termination message', () => {
     };
     const failure = await follow().catch((error: unknown) => error);
     expect(failure).toBe(log === null ? noKubelet : undefined);
-    return { once: await readLogs(read), followed };
+    return { once: (await readLogs(read)).text, followed };
   }
 
   it('is not in the list of pods', () => {

@@ -1,4 +1,5 @@
 /** Reads the logs of containers from the cluster: once, or as they are written. */
+import { formatCount, formatNames } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { type KubeClient, KubeError, type LogOptions } from '@windlass/kube';
 import { clusterDeadlineMs, clusterFailure } from '../common/cluster/connection.ts';
@@ -28,12 +29,15 @@ export type LogRead = {
 };
 
 /** Reads the pods one at a time. Fails only if there is no log and no termination message. */
-export async function readLogs(read: LogRead): Promise<string> {
+export async function readLogs(read: LogRead): Promise<{ text: string; notices: string[] }> {
   const logs = await Promise.all(
     read.targets.map(async (target) => {
-      const log = await readLog(read, target).catch((error: unknown) => logFailure(target, error));
+      const { text: log, cutLines } = await readLog(read, target).catch((error: unknown) => ({
+        text: logFailure(target, error),
+        cutLines: 0,
+      }));
       const message = listLinesAfter(read, target, typeof log === 'string' ? log : '');
-      return { target, log, message };
+      return { target, log, cutLines, message };
     }),
   );
   const hasText = logs.some(({ log, message }) => typeof log === 'string' || message.length > 0);
@@ -43,7 +47,11 @@ export async function readLogs(read: LogRead): Promise<string> {
     if (!read.prefixWithPod || text === '') return text;
     return `${splitLines(read, target, text.replace(/\n$/, '')).join('\n')}\n`;
   });
-  return texts.join('');
+  const cuts = logs
+    .filter(({ cutLines }) => cutLines > 0)
+    .map(({ target, cutLines }) => `${formatCount(cutLines, 'older line')} of pod ${target.pod}`);
+  const notice = `Cut ${formatNames(cuts)}, because only the last 256 KiB of a log are sent. A followed log has no such limit.`;
+  return { text: texts.join(''), notices: cuts.length > 0 ? [notice] : [] };
 }
 
 /** The lines of the termination message that follow this end of the log. */
@@ -63,12 +71,12 @@ function appendLines(text: string, lines: readonly string[]): string {
   return `${text}${isAtLineStart ? '' : '\n'}${lines.join('\n')}\n`;
 }
 
-async function readLog(read: LogRead, target: LogTarget): Promise<string> {
+async function readLog(read: LogRead, target: LogTarget) {
   requireLog(target);
-  const text = await read.kube.podLogs(toLogOptions(read, target));
+  const { text, cutLines } = await read.kube.podLogs(toLogOptions(read, target));
   // A container can print such a line too. An error response isn't audited, so it must not quote it.
   if (kubeletError.test(text.slice(text.lastIndexOf('\n') + 1))) throw unreadableLog(target);
-  return text;
+  return { text, cutLines };
 }
 
 function requireLog({ absence }: LogTarget): void {

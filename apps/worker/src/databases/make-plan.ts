@@ -93,12 +93,12 @@ async function readLog(
   const { container, pod } = source;
   const lines =
     'since' in source
-      ? { sinceSeconds: toSeconds(clock.nowMs() - source.since.getTime()) + 1 }
+      ? { sinceSeconds: toSeconds(clock.nowMs() - source.since.getTime()) + 1, keepsStart: true }
       : { tailLines: source.tailLines };
   const limits = { ...lines, limitBytes: logBytesMax, deadlineMs: logDeadlineMs };
   try {
     const name = pod.metadata.name ?? '';
-    return await kube.podLogs({ namespace, name, container, ...limits, signal });
+    return (await kube.podLogs({ namespace, name, container, ...limits, signal })).text;
   } catch (error) {
     // The pod is starting or gone, or its node is unreachable. An empty log confirms nothing.
     if (error instanceof KubeError && !isDenied(error)) return '';

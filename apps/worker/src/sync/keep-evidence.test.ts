@@ -23,7 +23,7 @@ function createKeeper(podLogs: KubeClient['podLogs'], run: FailedRun) {
 }
 
 it("doesn't wait for a node that hangs, and limits the reads that do", async () => {
-  const response = Promise.withResolvers<string>();
+  const response = Promise.withResolvers<never>();
   const podLogs = vi.fn<KubeClient['podLogs']>(() => response.promise);
   const { keeper, keep, saveCrashLog } = createKeeper(podLogs, running);
 
@@ -45,7 +45,7 @@ it("reads the next crash if the node has just removed the container's log", asyn
   // The kubelet's status is behind at first, so it doesn't find the newer log either.
   const current = [removed, `${at} fatal\n`];
   const { keeper, keep, saveCrashLog } = createKeeper(
-    async ({ previous }) => (previous ? removed : (current.shift() ?? '')),
+    async ({ previous }) => ({ text: previous ? removed : (current.shift() ?? ''), cutLines: 0 }),
     { ...running, previous: true, exit: { exitCode: 1, finishedAt: at, message: 'bye' } },
   );
   await keep('web');

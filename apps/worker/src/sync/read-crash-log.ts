@@ -16,7 +16,7 @@ import { type KubeClient, KubeError } from '@windlass/kube';
 const readDeadlineMs = 5_000;
 /** The kubelet checks its containers this often. */
 const retryMs = 1_000;
-/** The limit cuts off the end, so it must fit all lines. The runtime splits them at 16 KiB. */
+/** Far more than is kept, because long lines are shortened afterwards. */
 const readBytesMax = 2 * 1_024 * 1_024;
 
 type LogRequest = Parameters<KubeClient['podLogs']>[0];
@@ -44,7 +44,7 @@ export async function readCrashLog(
 /** Null if the node has no such log. */
 async function readLines(kube: KubeClient, request: LogRequest): Promise<LogLine[] | null> {
   try {
-    const text = await kube.podLogs(request);
+    const { text } = await kube.podLogs(request);
     const lines = parseLog(text);
     const isKubeletError = text !== '' && lines.length === 0;
     return isKubeletError ? null : lines;

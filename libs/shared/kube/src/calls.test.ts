@@ -155,9 +155,9 @@ describe('the HTTP requests', () => {
 
   it('limits the requested logs', async () => {
     await client.podLogs(key);
-    expect(last().query).toEqual({ limitBytes: '262144' });
+    expect(last().query).toEqual({});
     const all = { container: 'c', tailLines: 0, sinceSeconds: 5, previous: true, timestamps: true };
-    await client.podLogs({ ...key, ...all, limitBytes: 100 });
+    await client.podLogs({ ...key, ...all, limitBytes: 100, keepsStart: true });
     expect(last().query).toEqual({
       container: 'c',
       tailLines: '0',

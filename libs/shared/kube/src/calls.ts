@@ -57,8 +57,10 @@ export type LogOptions = {
   readonly container?: string;
   /** Number of lines from the end, at most 100,000. */
   readonly tailLines?: number;
-  /** Maximum number of bytes, from the first returned line. Default: 256 KiB, at most 4 MiB. */
+  /** The oldest lines are cut to fit this. Default: 256 KiB, at most 4 MiB. */
   readonly limitBytes?: number;
+  /** Cuts the newest lines instead, and doesn't count them. */
+  readonly keepsStart?: boolean;
   readonly sinceSeconds?: number;
   /** RFC 3339. Kubernetes rounds it down to a second. */
   readonly sinceTime?: string;
@@ -67,8 +69,13 @@ export type LogOptions = {
   readonly timestamps?: boolean;
 };
 
+/** `cutLines` older lines didn't fit, entirely or in part. */
+export type PodLog = { readonly text: string; readonly cutLines: number };
+
 /** With `hasEnded`, the stream only has the lines that exist already. */
-export type FollowLogOptions = Omit<LogOptions, 'limitBytes'> & { readonly hasEnded?: boolean };
+export type FollowLogOptions = Omit<LogOptions, 'limitBytes' | 'keepsStart'> & {
+  readonly hasEnded?: boolean;
+};
 
 export type Limits = {
   /** From now to the last byte of the response. */
@@ -80,6 +87,7 @@ export type Apis = {
   readonly objects: CustomObjectsApi;
   readonly version: VersionApi;
   readonly readText: (path: string, bytesMax: number) => Promise<string>;
+  readonly readLastLines: (path: string, bytesMax: number) => Promise<PodLog>;
 };
 
 export type Call<Value> = {
@@ -306,15 +314,17 @@ export function watchRequest(
   };
 }
 
-export function podLogsCall(key: ObjectKey, options: LogOptions): Call<string> {
+export function podLogsCall(key: ObjectKey, options: LogOptions): Call<PodLog> {
   const limitBytes = options.limitBytes ?? logBytesDefault;
   assert(limitBytes > 0 && limitBytes <= logBytesMax, `limitBytes must be 1 to ${logBytesMax}`);
-  const path = toLogPath(key, options, new URLSearchParams({ limitBytes: String(limitBytes) }));
+  // The limit of Kubernetes cuts the end of a log, which has the reason for a crash.
+  const query = new URLSearchParams(options.keepsStart ? { limitBytes: String(limitBytes) } : {});
+  const path = toLogPath(key, options, query);
   return {
     subject: toSubject('logs', pods, key),
     method: 'GET',
-    send: ({ readText }) => readText(path, limitBytes),
-    isExpected: (text) => typeof text === 'string',
+    send: ({ readLastLines }) => readLastLines(path, limitBytes),
+    isExpected: (log): log is PodLog => has(log, 'text'),
   };
 }
 

@@ -2,7 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { formatDuration } from '@windlass/base';
-import type { Limits } from './calls.ts';
+import type { Limits, PodLog } from './calls.ts';
 import { type CallSubject, errorWithoutResponse, KubeError, NoResponse } from './kube-error.ts';
 
 export type Deadline = {
@@ -67,6 +67,40 @@ export async function readBody(
   }
   await untilSocketIsFree();
   return Buffer.concat(chunks);
+}
+
+/** Reads a response of any size, and keeps the whole lines at its end. A longer last line loses its start. */
+export async function readLastLines(
+  body: AsyncIterable<Buffer>,
+  bytesMax: number,
+): Promise<PodLog> {
+  let chunks: Buffer[] = [];
+  let [bytes, cutLines] = [0, 0];
+  const keepEnd = () => {
+    const all = Buffer.concat(chunks);
+    // One more byte shows whether the rest starts with a new line.
+    const start = Math.max(0, all.length - bytesMax - 1);
+    cutLines += countLineBreaks(all.subarray(0, start));
+    chunks = [all.subarray(start)];
+    bytes = all.length - start;
+    return all.subarray(start);
+  };
+  for await (const chunk of body) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes > 2 * bytesMax) keepEnd();
+  }
+  await untilSocketIsFree();
+  const end = keepEnd();
+  if (end.length <= bytesMax) return { text: String(end), cutLines };
+  const start = Math.max(end.subarray(0, -1).indexOf('\n'), 0) + 1;
+  return { text: String(end.subarray(start)), cutLines: cutLines + 1 };
+}
+
+function countLineBreaks(bytes: Buffer): number {
+  let count = 0;
+  for (let at = bytes.indexOf('\n'); at >= 0; at = bytes.indexOf('\n', at + 1)) count += 1;
+  return count;
 }
 
 /** Converts socket, TLS, HTTP and JSON errors to KubeErrors. Rethrows anything else, as a bug. */

@@ -158,11 +158,18 @@ describe('missing and incomplete responses', () => {
     expect(classifyKubeError(error)).toBe('transient');
   });
 
-  it('limits the bytes of logs', async () => {
-    const body = 'x'.repeat(2_000);
+  it.each([
+    ['abc\ndef\n', 'abc\ndef\n', 0],
+    ['x\nabc\ndef\n', 'abc\ndef\n', 1],
+    ['xabc\ndef\n', 'def\n', 1],
+    ['a long last line\n', 'st line\n', 1],
+    [`${'old line\n'.repeat(50_000)}FATAL\n`, 'FATAL\n', 50_000],
+  ])('keeps the end of a log that exceeds the limit: case %#', async (body, text, cutLines) => {
     proxy.fault = () => ({ kind: 'respond', status: 200, body });
-    const error = await catchKubeError(proxied.client.podLogs({ ...absent(), limitBytes: 1_000 }));
-    expect(error).toMatchObject({ status: 0, reason: 'AnswerTooLarge' });
+    expect(await proxied.client.podLogs({ ...absent(), limitBytes: 8 })).toEqual({
+      text,
+      cutLines,
+    });
   });
 
   it('follows a log until it is rejected, aborted or interrupted', async () => {

@@ -24,6 +24,7 @@ import {
   type ListSelection,
   type LogOptions,
   type ObjectKey,
+  type PodLog,
   patchCall,
   podLogsCall,
   versionCall,
@@ -103,7 +104,7 @@ export type KubeClient = {
     key: ObjectKey,
     options?: DeleteOptions & CallOptions,
   ) => Promise<KubeObject | null>;
-  readonly podLogs: (options: ObjectKey & LogOptions & CallOptions) => Promise<string>;
+  readonly podLogs: (options: ObjectKey & LogOptions & CallOptions) => Promise<PodLog>;
   /**
    * Streams the log until the container exits, only as fast as the caller reads it. The deadline
    * only applies to opening the stream. Abort the signal to close it: the iteration then throws.

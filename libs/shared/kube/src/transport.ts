@@ -21,6 +21,7 @@ import {
   asKubeError,
   type Deadline,
   readBody,
+  readLastLines,
   startDeadline,
   untilSocketIsFree,
 } from './exchange.ts';
@@ -199,6 +200,8 @@ function createApis(attempt: Attempt): Apis {
     version: new VersionApi(configuration),
     readText: async (path, bytesMax) =>
       String(await readBody(subject, await sendRequest(attempt, server + path), bytesMax)),
+    readLastLines: async (path, bytesMax) =>
+      readLastLines(await sendRequest(attempt, server + path), bytesMax),
   };
 }
 

@@ -38,7 +38,10 @@ export function createMemoryCluster({ clock, isServed = () => true }: Options): 
     ...createReadMethods(store),
     ...createWriteMethods(store),
     serves: async (resource) => isServed(resource),
-    podLogs: async ({ namespace, name }) => podLogs.get(`${namespace}/${name}`) ?? '',
+    podLogs: async ({ namespace, name }) => ({
+      text: podLogs.get(`${namespace}/${name}`) ?? '',
+      cutLines: 0,
+    }),
     followPodLogs: notModelled,
     openSocket: notModelled,
     getDocument: notModelled,
