@@ -296,7 +296,7 @@ describe.skipIf(kit.isMissing('postgresql-15'))('access to pods', () => {
       annotations: { 'windlass.dev/user-id': user },
       labels: { 'windlass.dev/user': expect.stringMatching(/^sha256-/) },
     });
-    await run(`secret set ${name} A`, { readStdin: async () => Buffer.from('a') }, env);
+    await run(`secret set ${name} A`, { prompt: async () => 'a' }, env);
     expect(await succeed('secret list')).toContain(user);
     expect(await run(`exec ${name} -- true`, {}, env)).toMatchObject({ code: 0 });
     const hint = await run('whoami', {}, { WINDLASS_TOKEN: await issue(user.toUpperCase()) });

@@ -46,6 +46,9 @@ export class Failure extends Error {
   }
 }
 
+/** More would bury the first, and usually have the same cause. */
+export const FAILURES_MAX = 10;
+
 /** One failure with the exit code of the first. Null if there are none. */
 export function combineFailures([first, ...rest]: readonly Failure[]): Failure | null {
   if (first === undefined) return null;

@@ -7,8 +7,7 @@ export type Io = {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
-  readonly readStdin: () => Promise<Uint8Array>;
-  /** Unfiltered bytes, for `exec`. Only terminals have the optional members. */
+  /** Unfiltered bytes. Only terminals have the optional members. */
   readonly streams: {
     readonly stdin: Readable & Partial<Pick<ReadStream, 'setRawMode'>>;
     readonly stdout: Writable & Partial<Pick<WriteStream, 'columns' | 'rows'>>;
@@ -31,7 +30,7 @@ export type CommonOptions = {
   readonly namespace?: string;
   /** NAME or POOL/NAME. */
   readonly preview?: string;
-  /** Only the commands that can replace pods have it. */
+  /** Only the commands that can replace or delete pods have it. */
   readonly acceptRisk?: true;
   readonly output?: (typeof formats)[number];
 };

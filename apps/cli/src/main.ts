@@ -70,7 +70,6 @@ const exitCode = await runProgram(args, {
   env: process.env,
   stdout: (text) => void stdout.write(text),
   stderr: (text) => void stderr.write(text),
-  readStdin: async () => (await import('node:stream/consumers')).buffer(stdin),
   streams: { stdin, stdout },
   isTerminal: stdout.isTTY,
   prompt: stdin.isTTY && stderr.isTTY ? prompt : null,

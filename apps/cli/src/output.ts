@@ -1,7 +1,7 @@
 /** Prints results in the chosen format on stdout, and everything else on stderr. */
 import { escapeControls, keepOnlyColours } from '@windlass/base';
 import { Document, visit } from 'yaml';
-import type { Failure } from './failure.ts';
+import { FAILURES_MAX, type Failure } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { type Line, plain } from './text/lines.ts';
 
@@ -74,11 +74,19 @@ export function createOutput(io: Io, format: CommonOptions['output']) {
   }
 
   function fail(failure: Failure): void {
-    for (const { message, errors, notes } of [failure, ...failure.others]) {
+    const all = [failure, ...failure.others];
+    // The last one may end with the summary of all.
+    const shown =
+      all.length > FAILURES_MAX + 1
+        ? all.toSpliced(FAILURES_MAX - 1, all.length - FAILURES_MAX)
+        : all;
+    for (const { message, errors, notes } of shown) {
       note(`error: ${message}`);
       for (const each of errors) note(`  ${`${each.field} ${each.message}`.trim()}`);
       for (const each of notes) note(`  ${each}`);
     }
+    if (shown.length < all.length)
+      note(`${all.length - shown.length} further errors are not shown.`);
     if (isData) io.stdout(errorText(format, failure));
   }
 

@@ -38,26 +38,40 @@ export async function set(
   const path = { namespace: requireNamespace(session), name };
   assertRole(await session.api.me(), path.namespace, routeRoles.patchSecret);
   const entries = await readEnvEntries(session, options.fromEnvFile ?? []);
+  const add = (entry: Entry) => {
+    const earlier = entries.findLast((each) => each.key === entry.key);
+    if (earlier !== undefined) throw repeatedKey(earlier, entry);
+    entries.push(entry);
+    checkSize(entries);
+  };
   for (const text of options.fromFile ?? []) {
     const [, named, file = text] = /^([^=]*)=(.*)$/s.exec(text) ?? [];
     const value = await readBytes(session, file);
-    entries.push({ key: named ?? basename(file), value, place: formatFile(file) });
+    add({ key: named ?? basename(file), value, place: formatFile(file) });
   }
-  if (key !== undefined) entries.push({ key, value: await readValue(session, key), place: key });
-  if (options.registry !== undefined) entries.push(await readLogin(session, options.registry));
+  if (key !== undefined) add({ key, value: await readValue(session, key), place: 'the argument' });
+  if (options.registry !== undefined) add(await readLogin(session, options.registry));
   if (entries.length === 0) throw new Failure('usage', 'Nothing to set. Add a key, or a file.');
   await change(session, path, toValues(entries), options);
 }
 
+function repeatedKey(first: Entry, second: Entry): Failure {
+  const detail = `The key ${first.key} comes from both ${first.place} and ${second.place}. Nothing was changed.`;
+  const notes = ['Remove one of them, or give a file another key with --from-file KEY=PATH.'];
+  return new Failure('usage', detail, { notes });
+}
+
+/** A later file overrides an earlier one. */
 async function readEnvEntries(session: Session, files: readonly string[]): Promise<Entry[]> {
-  const entries: Entry[] = [];
+  const entries = new Map<string, Entry>();
   for (const file of files) {
-    const parsed = parseEnvFile(await readText(session, file));
+    const parsed = parseEnvFile(await readText(session, file), [...entries.keys()]);
     const toPlace = ({ line }: { readonly line: number }) => `${formatFile(file)}:${line}`;
     if (!parsed.ok) throw new Failure('usage', parsed.error.message).at(toPlace(parsed.error));
-    entries.push(...parsed.value.map((each) => ({ ...each, place: toPlace(each) })));
+    for (const each of parsed.value) entries.set(each.key, { ...each, place: toPlace(each) });
+    checkSize([...entries.values()]);
   }
-  return entries;
+  return [...entries.values()];
 }
 
 /** @throws Failure if the files are invalid, too large or empty */
@@ -141,19 +155,22 @@ async function change(session: Session, path: Path, values: SecretValues, option
   if (out.isData) out.print({ data: secret, names: [], lines });
 }
 
-/** A later entry replaces an earlier one. */
-function toValues(entries: readonly Entry[]) {
-  let bytes = 0;
-  const unique = new Map(entries.map((entry) => [entry.key, entry]));
-  const values = [...unique.values()].map(({ key, value, place }) => {
+function toValues(entries: readonly Entry[]): SecretValues {
+  const values = entries.map(({ key, value, place }) => {
     checkKey(key, place);
-    bytes += key.length + Buffer.byteLength(value);
-    if (bytes <= secretBytesMax)
-      return [key, { base64: Buffer.from(value).toString('base64') }] as const;
-    const text = `The secret would have ${bytes} bytes, but the limit is ${secretBytesMax}.`;
-    throw new Failure('usage', text).at(place);
+    return [key, { base64: Buffer.from(value).toString('base64') }] as const;
   });
   return Object.fromEntries(values);
+}
+
+function checkSize(entries: readonly Entry[]): void {
+  let bytes = 0;
+  for (const { key, value, place } of entries) {
+    bytes += key.length + Buffer.byteLength(value);
+    if (bytes <= secretBytesMax) continue;
+    const text = `The secret would have ${bytes} bytes, but the limit is ${secretBytesMax}.`;
+    throw new Failure('usage', text).at(place);
+  }
 }
 
 function checkKey(key: string, place: string): void {

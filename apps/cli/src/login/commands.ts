@@ -3,6 +3,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { bodyOf, UNEXPECTED_ANSWER } from '@windlass/api-client';
 import { decodeText } from '@windlass/base';
 import { isMap, isSeq, parseDocument } from 'yaml';
+import { readText } from '../commands/input.ts';
 import { whoami } from '../commands/inspect/status.ts';
 import {
   type Context,
@@ -19,7 +20,7 @@ import type { CommonOptions, Io } from '../io.ts';
 import { createOutput } from '../output.ts';
 import { withProxy } from '../target-proxy.ts';
 import { commandLine } from '../text/next-steps.ts';
-import { confirmToken, createAsk } from './consent.ts';
+import { confirmToken, createAsk, readUser } from './consent.ts';
 import { withLock, writePrivate } from './files.ts';
 import { logInAt } from './flows.ts';
 import { revoke, type Tokens } from './provider.ts';
@@ -37,7 +38,8 @@ const proxyGuide = 'docs/operations/oauth2-proxy.md';
 /** Saves nothing unless the API recognizes the user. */
 export async function login(io: Io, url: string | undefined, options: LoginOptions): Promise<void> {
   const file = getConfigPath(io.env);
-  const context = chooseContext(readContexts(file), url, options);
+  const contexts = readContexts(file);
+  const context = chooseContext(contexts, url, options);
   const advice = {
     address: 'Check the URL.',
     login: 'Nothing was saved.',
@@ -45,6 +47,8 @@ export async function login(io: Io, url: string | undefined, options: LoginOptio
   const target = withProxy({ url: context.url, as: context, ...advice }, io.env);
   const out = createOutput(io, options.output);
   const loginFile = getLoginFile(file, context.name, context.url);
+  const getUser = (of?: Context) => of && (of.user ?? readUser(readLogin(loginFile)));
+  const formerUser = getUser(contexts.find(({ name }) => name === context.name));
   try {
     const tokens =
       options.user === undefined ? await getTokens(target, loginFile, options, io) : null;
@@ -64,6 +68,10 @@ export async function login(io: Io, url: string | undefined, options: LoginOptio
   }
   await withLock(file, () => saveContext(file, context));
   out.note(`Logged in. The current context is now ${context.name}.`);
+  if (formerUser !== undefined && formerUser !== getUser(context))
+    out.note(
+      `This replaced its login as ${formerUser}. To keep both users, log in with --context NAME.`,
+    );
   const variable = ['WINDLASS_URL', 'WINDLASS_TOKEN', 'WINDLASS_USER'].find((name) => io.env[name]);
   if (variable) out.note(`warning: ${variable} is set, and takes precedence over the context.`);
 }
@@ -99,7 +107,7 @@ async function getTokens(
   assertEncrypted(target.url, io);
   if (options.tokenStdin) {
     const text = await io.prompt?.('Token: ', { isHidden: true });
-    const accessToken = (text ?? decodeText(await io.readStdin())).trim();
+    const accessToken = (text ?? (await readText({ io }, '-'))).trim();
     if (accessToken === '') throw new Failure('usage', 'There is no token on stdin.');
     return { accessToken };
   }

@@ -21,19 +21,28 @@ export async function confirmToken(
   ask: Ask,
 ): Promise<void> {
   const { audiences, text } = readClaims(tokens);
-  if (audiences.length === 1 && [url, `${url}/`].includes(audiences[0])) return;
+  if (audiences.length === 1 && [url, `${url}/`].includes(audiences[0] ?? '')) return;
   if (saved?.parties && audiences.length > 0 && readClaims(saved).text === text) return;
   await ask(`The token has ${text}.\n${url} could use it to act as you wherever it is accepted.`);
 }
 
-function readClaims({ accessToken }: Tokens) {
+/** The user that a saved token names, if it can be read. */
+export function readUser(tokens: Tokens | null): string | undefined {
+  return tokens === null ? undefined : readClaims(tokens).user;
+}
+
+function readClaims({ accessToken }: Tokens): { audiences: string[]; text: string; user?: string } {
   try {
-    const { iss, aud = [] } = JSON.parse(
-      Buffer.from(accessToken.split('.')[1] ?? '', 'base64url').toString(),
-    );
+    const {
+      iss,
+      aud = [],
+      sub,
+      email = sub,
+    } = JSON.parse(Buffer.from(accessToken.split('.')[1] ?? '', 'base64url').toString());
     return {
       audiences: [aud].flat(),
       text: `the issuer ${JSON.stringify(iss)} and the audience ${JSON.stringify(aud)}`,
+      user: email,
     };
   } catch {
     return { audiences: [], text: "an issuer and an audience that can't be read" };

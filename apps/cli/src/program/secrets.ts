@@ -1,5 +1,5 @@
 /** Defines `windlass secret`. No argument or option takes a value: others could see it in `ps`. */
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { ChangeOptions, SetOptions } from '../commands/secrets.ts';
 import { append, define, defineChange, type Run } from './define.ts';
 
@@ -20,6 +20,11 @@ function rejectValues(_secret: Command, command: Command): void {
   );
 }
 
+function takeOnce(text: string, before: string | undefined): string {
+  if (before === undefined) return text;
+  throw new InvalidArgumentError('Give only one. To add a registry, repeat the command.');
+}
+
 export function addSecrets(program: Command, run: Run): void {
   const secret = program.command('secret').alias('secrets').description("Manage a team's secrets");
   secret.hook('preAction', rejectValues);
@@ -33,7 +38,11 @@ export function addSecrets(program: Command, run: Run): void {
   )
     .option('--from-env-file <file>', 'file with lines of KEY=value; - for stdin', append)
     .option('--from-file <[key=]file>', 'file with one value; the default key is its name', append)
-    .option('--registry <user@host>', 'make it a pull secret; the password is read like a value')
+    .option(
+      '--registry <user@host>',
+      'make it a pull secret; the password is read like a value',
+      takeOnce,
+    )
     .option('--no-restart', restartHelp)
     // What users of kubectl and gh try. `rejectValues` handles it.
     .addOption(new Option('--from-literal <value>').hideHelp())

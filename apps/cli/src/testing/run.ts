@@ -30,7 +30,6 @@ export async function runWindlass(
     stderr: (text) => {
       result.stderr += text;
     },
-    readStdin: async () => Buffer.from(stdin),
     streams: {
       stdin: Readable.from([Buffer.from(stdin)]),
       stdout: new PassThrough({ encoding: 'utf8' }).on('data', (text) => {

@@ -4,7 +4,7 @@ import { assertUnique, databaseDocument, parseDocuments } from './documents.ts';
 
 it.each([
   ['database: a\n---\nimage: x', 'a.yaml, document 2: the first field must be'],
-  ['deployment: a\nimage: x\nimage: y', 'a.yaml, document 1: Map keys must be unique at line 3'],
+  ['deployment: a\nimage: x\nimage: y', 'a.yaml: Map keys must be unique, at line 3'],
   [
     'database: a\n---\ndatabase: a',
     'document 2: database a is already defined in a.yaml, document 1',
@@ -19,9 +19,27 @@ it.each([
     'item 2: the address h/a is already defined',
   ],
   ['# nothing', 'no documents'],
+  ['```yaml\ndeployment: a\n```', 'a.yaml: Remove the code fence of Markdown (```), at line 1'],
+  ['deployment: a\n```', 'code fence of Markdown (```), at line 2'],
+  [
+    'deployment:\u00a0 a',
+    'no-break space (U+00A0) with an ordinary one, or quote the text, at line 1, column 12',
+  ],
+  ['deployment: a\nlabels:\n\u00a0\u00a0a: b', 'no-break space'],
+  ['deployment: a\nenv:\n- name:\u00a0A', 'no-break space'],
+  ['deployment: a\nargs:\n-\u00a0b', 'no-break space'],
+  ['deployment: a\nimage: b\u00a0\n', 'no-break space'],
 ])('rejects the file %j', (text, message) => {
   expect(() => assertUnique(parseDocuments('a.yaml', text))).toThrow(message);
 });
+
+it.each(['Bonjour\u00a0!', '"\u00a0"', '| # text\n    \u00a0a\n    ```', 'a # \u00a0'])(
+  'accepts the value %j',
+  (value) => {
+    const text = `deployment: a\nlabels:\n  a: ${value}\n`;
+    expect(parseDocuments('a.yaml', text)).toHaveLength(1);
+  },
+);
 
 it("exports a database's version only if a catalogue can offer it", () => {
   const exported = (version: string) =>

@@ -2,13 +2,14 @@
  * The files of `apply` and `export`. A document's first field has its kind and name, and the rest
  * is the body of a PUT.
  */
-import type { Schemas } from '@windlass/api-client';
+import type { GetValue, Schemas } from '@windlass/api-client';
 import { isObject } from '@windlass/base';
 import { formatIdentifier, shortName } from '@windlass/team-model';
-import { parseAllDocuments } from 'yaml';
-import { Failure, getRootMessage, throwIfAny } from '../failure.ts';
+import type { Document as YamlDocument } from 'yaml';
+import { FAILURES_MAX, Failure, getRootMessage, throwIfAny } from '../failure.ts';
 import { suggestDocuments } from './mistakes.ts';
-import { type DocumentItems, type GetValue, readDocuments } from './yaml-values.ts';
+import { addUsage, parseYaml, YamlProblem, type YamlUsage } from './yaml-limits.ts';
+import { type Item, readDocuments, type Unset } from './yaml-values.ts';
 
 export type Document = {
   readonly kind: 'deployment' | 'database';
@@ -16,38 +17,69 @@ export type Document = {
   readonly body: Readonly<Record<string, unknown>>;
   /** Such as `shop.yaml, document 2`. */
   readonly location: string;
+  readonly unset?: readonly Unset[];
   /** The path, as the user has written it. */
   readonly file?: string;
   /** The placeholders in the names of that file's deployments. */
   readonly nameKeys?: readonly string[];
 };
 
+/** @param usage that of the command's earlier files */
 export function parseDocuments(
   file: string,
   text: string,
   getValue: GetValue = () => undefined,
+  usage: YamlUsage = { nodes: 0, length: 0 },
 ): Document[] {
-  const all = parseAllDocuments(text, { merge: true, logLevel: 'error' });
-  const results = all.flatMap((parsed, index) => {
-    const location = `${file}, document ${index + 1}`;
-    let found: DocumentItems;
-    try {
-      if (parsed.errors[0] !== undefined) throw parsed.errors[0];
-      found = readDocuments(parsed, getValue);
-    } catch (error) {
-      const cause = getRootMessage(error);
-      const notes = /flow.*\$\{/s.test(cause) ? [`Put quotes around a value with \${NAME}.`] : [];
-      return new Failure('usage', `${location}: ${cause.replace(/:?\n.*/s, '')}`, { notes });
+  const results: (Document | Failure)[][] = [];
+  let failed = 0;
+  try {
+    for (const parsed of parseYaml(text)) {
+      addUsage(usage, parsed, getValue);
+      const location = `${file}, document ${results.length + 1}`;
+      const found = toDocuments(parsed, location, text, getValue);
+      results.push(found);
+      failed += found.filter((each) => each instanceof Failure).length;
+      if (failed > FAILURES_MAX) break;
     }
-    return found.items.map((item, place) =>
-      toDocument(item, found.isList ? `${location}, item ${place + 1}` : location),
-    );
-  });
-  throwIfAny(results.filter((each) => each instanceof Failure));
-  return results.filter((each) => 'kind' in each);
+  } catch (error) {
+    if (!(error instanceof YamlProblem)) throw error;
+    results.push([
+      new Failure('usage', `${file}: ${error.message}, ${describePlace(text, error.offset)}.`),
+    ]);
+  }
+  throwIfAny(results.flat().filter((each) => each instanceof Failure));
+  return results.flat().filter((each) => 'kind' in each);
 }
 
-function toDocument(value: unknown, location: string): Document | Failure {
+function toDocuments(parsed: YamlDocument, location: string, text: string, getValue: GetValue) {
+  const [error] = parsed.errors;
+  if (error !== undefined) {
+    const isNearPlaceholder = text
+      .slice(Math.max(0, error.pos[0] - 40), error.pos[1] + 40)
+      .includes('${');
+    const needsQuotes = isNearPlaceholder && error.message.includes('flow');
+    const notes = needsQuotes ? [`Put quotes around a value with \${NAME}.`] : [];
+    const detail = `${location}: ${error.message} ${describePlace(text, error.pos[0])}`;
+    return [new Failure('usage', detail, { notes })];
+  }
+  try {
+    const { items, isList } = readDocuments(parsed, getValue);
+    return items.map((item, place) =>
+      toDocument(item, isList ? `${location}, item ${place + 1}` : location),
+    );
+  } catch (thrown) {
+    return [new Failure('usage', `${location}: ${getRootMessage(thrown)}`)];
+  }
+}
+
+function describePlace(text: string, offset: number): string {
+  const before = text.slice(0, offset);
+  const line = before.matchAll(/\n/g).reduce((count) => count + 1, 1);
+  return `at line ${line}, column ${offset - before.lastIndexOf('\n')}`;
+}
+
+function toDocument({ value, unset }: Item, location: string): Document | Failure {
   const fields = isObject(value) ? Object.entries(value) : [];
   // A merge key can put other fields first.
   const first = fields.find(([key]) => key === 'deployment' || key === 'database') ?? fields[0];
@@ -66,6 +98,7 @@ function toDocument(value: unknown, location: string): Document | Failure {
     name,
     body: Object.fromEntries(fields.filter((each) => each !== first)),
     location,
+    ...(unset.length > 0 && { unset }),
   };
 }
 
@@ -102,20 +135,45 @@ export function listNameKeys(text: string): string[] {
   );
 }
 
-/** Files and commands are left out, because a shell may replace their `${NAME}`. */
+/** @param later the keys that get their values afterwards. @throws Failure if a --set was forgotten */
+export function assertAllSet(documents: readonly Document[], later: readonly string[] = []): void {
+  const failures = documents.flatMap(({ location, unset = [] }) => {
+    const errors = unset
+      .filter(({ placeholder }) => !later.some((key) => placeholder === `\${${key}}`))
+      .slice(0, FAILURES_MAX)
+      .map(({ field, placeholder }) => ({
+        field,
+        message: `contains ${placeholder}. ${adviseOnPlaceholder(placeholder)} To keep the text, write $${placeholder}.`,
+      }));
+    return errors.length > 0
+      ? new Failure('usage', `${location}: A placeholder has no value.`, { errors })
+      : [];
+  });
+  throwIfAny(failures);
+}
+
+function adviseOnPlaceholder(placeholder: string): string {
+  const [key = '', fallback] = placeholder.slice(2, -1).split(':');
+  const withoutDefault = fallback === undefined ? '' : `write \${${key}} and `;
+  return `To replace it, ${withoutDefault}add --set ${key}=VALUE.`;
+}
+
+/** Warnings about the others. In a variable, a name with a dot is for the program, such as Spring. */
 export function findPlaceholders(body: Document['body']): { message: string }[] {
   const containers = listObjects(body, body['containers'], body['initContainers']);
+  const anyName = /\$\{[\w.-]+(?::[^}]{0,200})?\}/g;
+  const lowerCaseName = /\$\{[a-z][\w-]*\}/g;
   const values = containers.flatMap(({ image, env, ingress }) => [
-    ['An image', image],
-    ['A host', listAddresses(ingress)],
-    ...listObjects(env).map(({ name, value }) => [`The variable ${String(name)}`, value]),
-  ]);
-  return values.flatMap(([place, value]) =>
-    [...JSON.stringify(value ?? '').matchAll(/\$\{([\w.-]+)(:[^}]*)?\}/g)].map(
-      ([all, key, rest]) => ({
-        message: `${String(place)} still contains ${all}. To replace it, ${rest ? `write \${${key}} and ` : ''}add --set ${key}=VALUE.`,
-      }),
+    ['An image', image, anyName] as const,
+    ['A host', listAddresses(ingress), anyName] as const,
+    ...listObjects(env).map(
+      ({ name, value }) => [`The variable ${String(name)}`, value, lowerCaseName] as const,
     ),
+  ]);
+  return values.flatMap(([place, value, pattern]) =>
+    [...new Set(JSON.stringify(value ?? '').match(pattern))].map((placeholder) => ({
+      message: `${place} still contains ${placeholder}. ${adviseOnPlaceholder(placeholder)}`,
+    })),
   );
 }
 

@@ -44,14 +44,14 @@ it('copes with any type of value', () => {
 it('warns of placeholders in images, hosts and variables, but not in files or commands', () => {
   const fields = `image: a:@{TAG:-1}
 ingress: {host: a, aliases: ["@{HOST}"]}
-containers: [{env: [{name: A, value: "@{B}"}]}]
+containers: [{env: [{name: A, value: "@{b} @{server.port}"}]}]
 command: [sh, -c, "@{HOME}"]
 files: [{content: "@{HOME}"}]`;
   const warnings = findPlaceholders(read(fields.replaceAll('@', '$')));
   expect(warnings.map(({ message }) => message.replaceAll('$', '@'))).toEqual([
     'An image still contains @{TAG:-1}. To replace it, write @{TAG} and add --set TAG=VALUE.',
     'A host still contains @{HOST}. To replace it, add --set HOST=VALUE.',
-    'The variable A still contains @{B}. To replace it, add --set B=VALUE.',
+    'The variable A still contains @{b}. To replace it, add --set b=VALUE.',
   ]);
 });
 

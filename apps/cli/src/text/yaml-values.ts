@@ -2,6 +2,7 @@
  * Gives each value of a YAML document the type that its field has in the schema. YAML itself guesses
  * the type from the text, so it would turn the version 17.10 into the number 17.1.
  */
+import { fillPlainText, fillText, type GetValue, mapPlainTexts } from '@windlass/api-client';
 import { isObject } from '@windlass/base';
 import { type Document, visit } from 'yaml';
 import fileSchema from '../gen/schema.json' with { type: 'json' };
@@ -27,52 +28,70 @@ class Untyped {
   }
 }
 
-/** The value that --set gives to a key, if any. */
-export type GetValue = (key: string) => string | undefined;
+/** An upper-case placeholder without a value, in a variable or an argument. */
+export type Unset = { readonly field: string; readonly placeholder: string };
 
-/** The default of 100 is too low for a file with many items. This still stops a YAML bomb. */
-const ALIASES_MAX = 10_000;
+export type Item = { readonly value: unknown; readonly unset: readonly Unset[] };
 
 export type DocumentItems = {
   /** True if the YAML document has a list of `items`. */
   readonly isList: boolean;
-  readonly items: readonly unknown[];
+  readonly items: readonly Item[];
 };
 
-/** The documents in it: one, none, or its `items`. */
+/**
+ * The documents in it: one, none, or its `items`. Placeholders are replaced after parsing, so that
+ * a value can't change the structure of the file.
+ *
+ * @param document its size has been checked: see yaml-limits.ts
+ */
 export function readDocuments(document: Document, getValue: GetValue): DocumentItems {
   visit(document, {
     Scalar: (position, node) => {
       const { value, source = '' } = node;
       if (typeof value === 'string') {
-        // This happens after parsing, so that a value can't change the structure of the file.
-        const text = value.replaceAll(
-          /\$\{([\w.-]+)\}/g,
-          (all, key: string) => getValue(key) ?? all,
-        );
-        const isTyped = text !== value && position !== 'key' && /^(?:-?\d+|true|false)$/.test(text);
-        node.value = isTyped
-          ? new Untyped(/\d/.test(text) ? Number(text) : text === 'true', text)
-          : text;
+        if (position === 'key') node.value = fillText(value, getValue);
       } else if (typeof value !== 'symbol') {
         // A symbol is the merge key.
         node.value = position === 'key' ? source : new Untyped(value, source);
       }
     },
   });
-  const root: unknown = document.toJS({ maxAliasCount: ALIASES_MAX });
+  const root: unknown = document.toJS({ maxAliasCount: -1 });
   if (root === null || isNull(root)) return { isList: false, items: [] };
-  if (!isObject(root) || !('items' in root)) return { isList: false, items: [toDocument(root)] };
+  if (!isObject(root) || !('items' in root))
+    return { isList: false, items: [toItem(root, getValue)] };
   const { items, shared: _shared, ...others } = root;
   const [other] = Object.keys(others);
   if (other !== undefined) throw new Error(`only "shared" can be next to "items", not "${other}".`);
   if (!Array.isArray(items)) throw new Error('items must be a list.');
-  return { isList: true, items: items.map(toDocument) };
+  return { isList: true, items: items.map((item) => toItem(item, getValue)) };
 }
 
-function toDocument(item: unknown): unknown {
+function toItem(item: unknown, getValue: GetValue): Item {
   const kind = isObject(item) && 'database' in item ? 'database' : 'deployment';
-  return toTyped(item, definitions[kind]);
+  const unset: Unset[] = [];
+  const fillPlain = (written: string, field: string) => {
+    const { text, unset: placeholders } = fillPlainText(written, getValue);
+    for (const placeholder of new Set(placeholders)) unset.push({ field, placeholder });
+    return new Untyped(text, text);
+  };
+  const isSpec = kind === 'deployment' && isObject(item) && !(item instanceof Untyped);
+  const filled = fillOthers(isSpec ? mapPlainTexts(item, fillPlain) : item, getValue);
+  return { value: toTyped(filled, definitions[kind]), unset };
+}
+
+function fillOthers(value: unknown, getValue: GetValue): unknown {
+  if (typeof value === 'string') {
+    const text = fillText(value, getValue);
+    const isTyped = text !== value && /^(?:-?\d+|true|false)$/.test(text);
+    return isTyped ? new Untyped(/\d/.test(text) ? Number(text) : text === 'true', text) : text;
+  }
+  if (Array.isArray(value)) return value.map((item) => fillOthers(item, getValue));
+  if (value instanceof Untyped || !isObject(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([key, member]) => [key, fillOthers(member, getValue)]),
+  );
 }
 
 function isNull(value: unknown): boolean {

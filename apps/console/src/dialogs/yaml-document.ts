@@ -1,4 +1,5 @@
 /** One document in the format of `windlass apply -f`: its kind and name, and the body of a PUT. */
+import { escapePlaceholders, fillPlainText, mapPlainTexts } from '@windlass/api-client';
 import { fail, isObject, ok, type Result } from '@windlass/base';
 import { isPair, LineCounter, parseAllDocuments, stringify, visit } from 'yaml';
 
@@ -38,10 +39,24 @@ export function parseDocument(
     return fail(`${cause instanceof Error ? cause.message : String(cause)}.`);
   }
   const { [kind]: name, ...body } = isObject(root) ? root : {};
-  if (typeof name === 'string' && name !== '') return ok({ name, body });
-  return fail(`The first field must be "${kind}: NAME".`);
+  if (typeof name !== 'string' || name === '')
+    return fail(`The first field must be "${kind}: NAME".`);
+  const problems: string[] = [];
+  const unescaped = mapPlainTexts(body, (written, field) => {
+    const { text: plain, unset } = fillPlainText(written, () => undefined);
+    problems.push(
+      ...unset.map(
+        (each) => `${field} contains ${each}. Replace it, or write $${each} to keep the text.`,
+      ),
+    );
+    return plain;
+  });
+  return problems[0] === undefined ? ok({ name, body: unescaped }) : fail(problems[0]);
 }
 
 export function formatDocument(kind: 'deployment' | 'database', document: YamlDocument): string {
-  return stringify({ [kind]: document.name, ...document.body }, { lineWidth: 0 });
+  return stringify(
+    { [kind]: document.name, ...escapePlaceholders(document.body) },
+    { lineWidth: 0 },
+  );
 }

@@ -2,6 +2,7 @@
 import { isObject } from '@windlass/base';
 import { shortName } from '@windlass/team-model';
 import type { Schemas } from './calls.ts';
+import { escapePlaceholders } from './placeholders.ts';
 
 /** Replaces each variable that names a database, in all containers. */
 export function mapDatabaseVariables(
@@ -38,7 +39,7 @@ export function deploymentDocument(
   return {
     deployment: shortName(request.identifier),
     namespace: request.namespace,
-    ...sortFields(portable),
+    ...sortFields(escapePlaceholders(portable)),
   };
 }
 

@@ -11,6 +11,13 @@ export type { components, operations, paths } from './gen/openapi.ts';
 export type { ListItem, ListOptions, ListPath } from './list.ts';
 export type { WaitOptions } from './long-poll.ts';
 export {
+  escapePlaceholders,
+  fillPlainText,
+  fillText,
+  type GetValue,
+  mapPlainTexts,
+} from './placeholders.ts';
+export {
   ApiProblem,
   ApiUnreachable,
   type ProblemField,

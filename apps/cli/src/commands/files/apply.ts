@@ -10,7 +10,12 @@ import { routeRoles } from '@windlass/team-model';
 import { combineFailures, Failure } from '../../failure.ts';
 import type { View } from '../../output.ts';
 import type { Session } from '../../session.ts';
-import { type Document, databaseBody, findPlaceholders } from '../../text/documents.ts';
+import {
+  assertAllSet,
+  type Document,
+  databaseBody,
+  findPlaceholders,
+} from '../../text/documents.ts';
 import { type AppliedFile, isDeployment, listVersions } from '../../text/file-progress.ts';
 import { warnIfArchiveEnds } from '../databases/databases.ts';
 import { suggestRestart } from '../deployments/image.ts';
@@ -39,6 +44,7 @@ const neededRoles = { deployment: routeRoles.putDeployment, database: routeRoles
 
 /** Changes nothing. @throws Failure if the user's role doesn't allow `apply` for all documents */
 export async function checkApply(session: Session, read: readonly Document[]): Promise<void> {
+  assertAllSet(read);
   await resolveDocuments(session, read, neededRoles);
 }
 
@@ -47,6 +53,7 @@ export async function apply(
   read: readonly Document[],
   options: ApplyOptions,
 ): Promise<void> {
+  assertAllSet(read);
   for (const { name, body } of read) session.warn(name, findPlaceholders(body));
   const documents = await resolveDocuments(session, read, neededRoles);
   const outgoing = await toOutgoing(session, documents, options);

@@ -18,7 +18,8 @@ export async function readContents(
 ): Promise<Document> {
   const { body, location } = document;
   if (!Array.isArray(body['files'])) return document;
-  const files = body['files'].map(async (file: unknown, index) => {
+  let total = 0;
+  const readOne = async ([index, file]: [number, unknown]) => {
     if (!isObject(file) || !('from' in file)) return file;
     const { from, ...fields } = file;
     const reject = (message: string): never => {
@@ -32,11 +33,14 @@ export async function readContents(
       reject(`cannot be read: ${getRootMessage(error)}`),
     );
     if (bytes.length > BYTES_MAX) reject(`must have at most 64 KiB, but ${path} is larger`);
+    total += bytes.length;
+    if (total > BYTES_MAX) reject('must not take the files above 64 KiB together');
     const content = bytes.toString();
     const isText = bytes.equals(Buffer.from(content)) && !bytes.includes(0);
     return isText
       ? { ...fields, content }
       : reject(`must be a UTF-8 text file, but ${path} is not`);
-  });
-  return { ...document, body: { ...body, files: await Promise.all(files) } };
+  };
+  const files = await Array.fromAsync(body['files'].entries(), readOne);
+  return { ...document, body: { ...body, files } };
 }

@@ -4,11 +4,12 @@ import { dirname, join } from 'node:path';
 import { isUuid, mapConcurrently } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { shortName, splitIdentifier, type TeamRole } from '@windlass/team-model';
-import { Failure, getRootMessage, throwIfAny, toFailure } from '../../failure.ts';
+import { FAILURES_MAX, Failure, getRootMessage, throwIfAny, toFailure } from '../../failure.ts';
 import type { Session } from '../../session.ts';
 import { assertUnique, type Document, listNameKeys, parseDocuments } from '../../text/documents.ts';
 import { suggestFields } from '../../text/mistakes.ts';
 import { omitRestore } from '../../text/preview-documents.ts';
+import { yamlLimits } from '../../text/yaml-limits.ts';
 import { formatFile, readText } from '../input.ts';
 import {
   assertNamespace,
@@ -54,13 +55,26 @@ export async function readFiles(
   };
   const root = { ...options, env: session.io.env };
   const files = (await Promise.all(options.file.map(listFiles))).flat();
+  if (files.length > yamlLimits.files) {
+    const detail = `There are ${files.length} files, but a command reads at most ${yamlLimits.files}.`;
+    throw new Failure('usage', detail);
+  }
+  const usage = { nodes: 0, length: 0 };
+  let bytes = 0;
   const readFile = async (file: string) => {
+    if (bytes > yamlLimits.length) return [];
     if (!isPipe(file)) await checkLinks(file, root);
     const isFirstRead = !texts.has(file);
     const text = texts.get(file) ?? (await readText(session, file));
     texts.set(file, text);
+    bytes += text.length;
+    if (bytes > yamlLimits.length)
+      throw new Failure(
+        'usage',
+        `With ${formatFile(file)}, the files are larger than 4 MiB together.`,
+      );
     const origin = { file, nameKeys: listNameKeys(text) };
-    const found = parseDocuments(formatFile(file), text, getValue).map((each) => ({
+    const found = parseDocuments(formatFile(file), text, getValue, usage).map((each) => ({
       ...each,
       ...origin,
     }));
@@ -70,7 +84,7 @@ export async function readFiles(
     const directory = isPipe(file) ? '.' : dirname(file);
     return tryEach(found, 1, (each) => readContents(each, directory, root));
   };
-  const read = (await tryEach(files, 1, readFile)).flat();
+  const read = (await tryEach(files, 1, readFile, FAILURES_MAX)).flat();
   const errors = [...unused].map((key) => ({
     field: `--set ${key}`,
     message: `is not used: no value in ${files.join(', ')} contains \${${key}}`,
@@ -167,8 +181,10 @@ export async function tryEach<In, Out>(
   items: readonly In[],
   concurrency: number,
   action: (item: In) => Promise<Out>,
+  failuresMax = Number.POSITIVE_INFINITY,
 ): Promise<Out[]> {
   let hasStopped = false;
+  let failures = 0;
   const results = await mapConcurrently(items, concurrency, async (item) => {
     try {
       return hasStopped ? null : { value: await action(item) };
@@ -177,6 +193,8 @@ export async function tryEach<In, Out>(
       if (hasStopped) return null;
       // The others would fail in the same way.
       hasStopped = error.exitCode === ExitCode.TryAgain || /^un(auth|expected)/.test(error.code);
+      failures += 1 + error.others.length;
+      hasStopped ||= failures >= failuresMax;
       return error;
     }
   });

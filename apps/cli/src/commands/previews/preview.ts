@@ -14,7 +14,7 @@ import {
   selectPreview,
 } from '../../previews.ts';
 import { type Session, withPreview } from '../../session.ts';
-import { assertUnique } from '../../text/documents.ts';
+import { assertAllSet, assertUnique } from '../../text/documents.ts';
 import { commandLine } from '../../text/next-steps.ts';
 import {
   addRestore,
@@ -110,6 +110,7 @@ async function readInput(session: Session, options: UpOptions): Promise<Input> {
   const texts = new Map<string, string>();
   const documents = await readFiles(session, options, 'apply', texts);
   assertUnique(documents);
+  assertAllSet(documents, ['HOST']);
   assertNoNamespaces(documents);
   assertRestorable(documents, restores);
   const secrets = new Map<string, SecretValues>();
