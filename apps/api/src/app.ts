@@ -8,7 +8,7 @@
 import { systemClock } from '@windlass/base';
 import { toResourceKey } from '@windlass/database-model';
 import { type DatabaseStore, readConnections } from '@windlass/database-store';
-import type { SafetyPolicy } from '@windlass/deployment-model';
+import { type SafetyPolicy, toManifestSettings } from '@windlass/deployment-model';
 import type {
   DeadLetterStore,
   FileStore,
@@ -294,8 +294,7 @@ function buildRouteDeps(
   const { settings, requests, secretUsers, deadLetters, installation } = deps;
   const { databases, journal, recovery, kube } = deps;
   const policy = toSafetyPolicy(settings);
-  const { defaultNamespace, ingressClass, certificateIssuer, gateway, databaseWaitImage } =
-    settings;
+  const { defaultNamespace } = settings;
   const { openRevisionsMax, catalogueDeadlineMs } = deps.limits ?? apiLimits;
   const readDatabaseOwners = readObjectOwners.bind(null, databases);
   const onCommitted: DeploymentDeps['onCommitted'] = ({ identifier, namespace }) =>
@@ -313,7 +312,7 @@ function buildRouteDeps(
       deadLetters,
       installation,
       ...forDryRuns,
-      manifestSettings: { ingressClass, certificateIssuer, gateway, databaseWaitImage },
+      manifestSettings: toManifestSettings(settings),
       ignoreIngressAddress: settings.ignoreIngressAddress,
       admission: createAdmission(policy, { hasLockManager: settings.locksAddress.length > 0 }),
       policy,

@@ -32,7 +32,7 @@ export type Session = {
   /** From --preview, which sets `namespace` like -n. */
   readonly preview: SelectedPreview | null;
   /** From --accept-risk: the query of each change of a deployment. */
-  readonly risk: { readonly acceptRisk?: 'all' };
+  readonly risk: { readonly acceptRisk?: 'all' | 'broken-caller' };
   /** Prints each warning once, although the dry run and the rollout both report it. */
   readonly warn: (name: string, warnings?: readonly Warning[], kind?: 'database') => void;
   /** Separate from `io.stdout`, which would strip the escape sequence. */

@@ -126,6 +126,7 @@ async function setUp(): Promise<void> {
     KUBECONFIG: kubeconfigPath,
     IGNORE_MISSING_METRICS: 'true',
     IGNORE_INGRESS_ADDRESS: 'true',
+    DEFAULT_MIN_READY_SECONDS: '0',
   };
   await waitForTeam((await startApp('single-pod', podPort)).url);
 }

@@ -42,6 +42,8 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
     | 'gateway'
     | 'ignoreIngressAddress'
     | 'databaseWaitImage'
+    | 'minReadySeconds'
+    | 'alwaysPullImages'
     | 'ignoreMissingMetrics'
     | 'keepCrashLogs'
     | 'ownNamespace'
@@ -124,6 +126,7 @@ export function createWorkerContext(
       listTeamNamespaces: deps.teams.listWithHosts,
       readLastingWarnings: revisions.readLastingWarnings,
       findHealthySpec: revisions.findHealthySpec,
+      findNeighbors: revisions.findNeighbors,
     },
   };
 }

@@ -159,7 +159,7 @@ describe.concurrent('a deployment', () => {
     expect(await print('logs', 'web', '--previous')).toContain("hasn't restarted");
 
     const output = await deploy('web', { ...web, command: ['sh', '-c', 'echo broken; exit 1'] }, 1);
-    expect(output).toMatch(/\| broken.*2 pods [^\n]*serving traffic.*windlass rollback web 1/s);
+    expect(output).toMatch(/\| broken.*2 pods [^\n]*ready.*windlass rollback web 1/s);
     // A diagnosis omits the revision if a busy cluster takes too long to list the pods.
     await poll(async () => expect(await get('why/web')).toContain('2 pods of revision 1 are'));
     expect(await fetchPage()).toContain('nginx');

@@ -33,6 +33,7 @@ import type { SpecValidator } from '../common/use-cases/spec-validator.ts';
 import { applyPatch, checkReplicas, invalidChange } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { fillVariables } from './database-variables.ts';
+import { addVerdict, checkDeletion } from './deletion-risk.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import {
   noRollbackTarget,
@@ -83,6 +84,7 @@ export async function changeDeployment(
   };
   const deletesData =
     operation === Operation.Delete && change.body === 'delete' && !command.isDryRun;
+  const risk = operation === Operation.Delete && (await checkDeletion(deps, command, target));
   using slot = deps.waits.reserve(command);
   const outcome = await deps.requests.transaction(async (tx): Promise<Outcome> => {
     const locked = await lockRequest(tx, input.scope, target);
@@ -107,8 +109,8 @@ export async function changeDeployment(
   const dataWarning =
     operation === 'ROLLBACK' && (await warnAboutData(deps, toReadScope(command.caller), outcome));
   const result = await completeChange(deps, command, slot, outcome);
-  if (operation === 'DELETE' && 'valid' in result && 'request' in outcome)
-    return { ...result, ...(await describeVolumeClaims(deps, outcome.request)) };
+  if (risk && 'valid' in result && 'request' in outcome)
+    return { ...addVerdict(result, risk), ...(await describeVolumeClaims(deps, outcome.request)) };
   return dataWarning ? { ...result, dataWarning } : result;
 }
 

@@ -31,6 +31,7 @@ const input = {
     listTeamNamespaces: async () => [],
     readLastingWarnings: async () => [],
     findHealthySpec: async () => null,
+    findNeighbors: async () => [],
   },
   operation: 'UPDATE',
 } as const;

@@ -103,6 +103,7 @@ function toSources(deps: DeploymentDeps, { teams }: Caller) {
     findDatabase,
     listTeamNamespaces: async () => teams.all.flatMap((each) => teams.find(each) ?? []),
     findHealthySpec: requests.findHealthySpec,
+    findNeighbors: requests.findNeighbors,
     readLastingWarnings: requests.readLastingWarnings,
   };
 }
@@ -188,6 +189,7 @@ export async function dryRunNew(
     turn,
     isAddressTaken,
     settings: deps.manifestSettings,
+    isTeam: caller.teams.findTeam(namespace) !== null,
     operation: adopted === null ? Operation.Create : Operation.Adopt,
   });
   const changes = adopted === null ? [...diffSpecs(null, spec)] : [];

@@ -6,8 +6,11 @@ import {
 } from '@windlass/deployment-model';
 import {
   adviseOnVolume,
+  calledChangeMsMax,
+  type DeploymentDetails,
   diagnoseDeployment,
   getSeverity,
+  listCalledServices,
   listDatabaseReferences,
   selectUnhealthy,
   summarizeDeployments,
@@ -30,6 +33,9 @@ type Deps = Pick<DeploymentDeps, 'kube' | 'requests' | 'readRestoreOptions'> &
     ) => Promise<readonly LockWaits[]>;
   };
 
+/** Enough for several files of a large application. */
+const neighborRevisionsMax = 100;
+
 const changeStates = { OPEN: 'pending', SUCCESS: 'applied', FAILURE: 'failed' } as const;
 
 export function createDeploymentReports(deps: Deps): SystemReports {
@@ -41,13 +47,15 @@ export function createDeploymentReports(deps: Deps): SystemReports {
       const found = await findByName(deps, scope, name);
       if (found === null) return [];
       const names = found.revisions.flatMap(({ release }) => release?.databases ?? []);
-      const [{ pods, deniedMount }, restoreOptions, lockWaits] = await Promise.all([
-        tryReadPods(deps, found, waitMs / 2),
-        deps.readRestoreOptions(scope, names, found.request.namespace),
-        deps.readLockWaits(scope, listDatabaseReferences(found)),
-      ]);
-      const diagnosis = diagnoseDeployment({ ...found, pods, restoreOptions, lockWaits }, nowMs());
-      return [adviseOnVolume(diagnosis, deniedMount)];
+      const [{ pods, deniedMount }, restoreOptions, lockWaits, neighborRevisions] =
+        await Promise.all([
+          tryReadPods(deps, found, waitMs / 2),
+          deps.readRestoreOptions(scope, names, found.request.namespace),
+          deps.readLockWaits(scope, listDatabaseReferences(found)),
+          readNeighborRevisions(deps, scope, { ...found, pods: null }),
+        ]);
+      const details = { ...found, pods, restoreOptions, lockWaits, neighborRevisions };
+      return [adviseOnVolume(diagnoseDeployment(details, nowMs()), deniedMount)];
     },
     changes: async (scope, ageMs, limit) =>
       (await status.listRecentRevisions(scope, ageMs, limit)).map((each) => {
@@ -70,6 +78,12 @@ export function createDeploymentReports(deps: Deps): SystemReports {
         };
       }),
   };
+}
+
+async function readNeighborRevisions({ status }: Deps, scope: Scope, details: DeploymentDetails) {
+  if (listCalledServices(details).length === 0) return [];
+  const inNamespace = { ...scope, namespaces: [details.request.namespace] };
+  return status.listRecentRevisions(inNamespace, calledChangeMsMax, neighborRevisionsMax);
 }
 
 function describeOpen({ waitsFor, release }: ListedRevision): string {

@@ -74,7 +74,11 @@ export function presentWaited(
   if (message !== undefined) return { ...waited, message };
   if (deployment === null) return waited;
   const { health, healthReason, healthMessage } = presentHealth(deployment);
-  return { ...waited, health, reason: healthReason, message: healthMessage };
+  const pending = deployment.warnings
+    .filter((warning) => warning.code === 'still-pending')
+    .map((warning) => warning.message);
+  const shown = { health, reason: healthReason, message: healthMessage };
+  return { ...waited, ...shown, ...(pending.length > 0 && { pending }) };
 }
 
 /** Checks the request, and only reads the deployment's health if the request doesn't decide. */

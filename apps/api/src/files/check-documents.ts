@@ -53,7 +53,8 @@ export async function checkDocuments(
   signal: AbortSignal,
 ): Promise<Check> {
   const cachedKube = requireKube(prepared.deployments.kube);
-  const deployments = { ...deps.deployments, findDatabase: toDatabaseFinder(deps, pass) };
+  const requests = { ...deps.deployments.requests, findNeighbors: toNeighborFinder(deps, pass) };
+  const deployments = { ...deps.deployments, requests, findDatabase: toDatabaseFinder(deps, pass) };
   const takeTurn = createTurns(cachedKube, pass);
   await mapConcurrently(
     pass.deletions,
@@ -205,6 +206,24 @@ function toDatabaseFinder(
   return async (source, namespace) => {
     const isOfFile = present.has(source) || present.has(`${source}.${namespace}`);
     return isOfFile ? { status: 'present' } : deployments.findDatabase(source, namespace);
+  };
+}
+
+/** Nor does it know the new specs, which may stop or start calling a Service. */
+function toNeighborFinder(
+  { deployments }: FileDeps,
+  { written, deletions }: Pass,
+): DeploymentDeps['requests']['findNeighbors'] {
+  const ofFile = written.flatMap((each) => (each.kind === 'deployment' ? each.request : []));
+  const replaced = [...ofFile, ...deletions.map(({ planned }) => planned.request)];
+  return async (query) => {
+    const stored = await deployments.requests.findNeighbors(query);
+    return [
+      ...stored.filter(
+        (each) => !replaced.some(({ identifier }) => identifier === each.identifier),
+      ),
+      ...ofFile.filter(({ namespace }) => namespace === query.namespace),
+    ];
   };
 }
 

@@ -112,7 +112,7 @@ export function defineChange(
 export function riskOption(): Option {
   return new Option(
     '--accept-risk',
-    'continue even if this would cause an outage, swap or empty data, replace all hosts, or move them to another port (needs the role deployer)',
+    'continue even if this would cause an outage, swap or empty data, or break a host, a port or a caller (needs the role deployer)',
   );
 }
 

@@ -45,6 +45,8 @@ function setOption(): Option {
   return new Option('--set <KEY=value>', help).argParser((text, before: FileOptions['set']) => {
     const [, key, value = ''] = /^([\w.-]+)=(.*)$/s.exec(text) ?? [];
     if (key === undefined) throw new InvalidArgumentError('Use KEY=value.');
+    if ((before?.get(key) ?? value) !== value)
+      throw new InvalidArgumentError(`${key} already has another value. Set it only once.`);
     return new Map(before).set(key, value);
   });
 }
@@ -60,7 +62,7 @@ export function addDeployCommands(program: Command, run: Run): void {
   defineRollout(
     program,
     'deploy <name>',
-    'Set the image of a deployment, or create it\nInit containers and sidecars that use the same image are updated too. All other fields are left unchanged. Exits with 1 if the rollout fails, and with 3 if the change is rejected. To detect crashes after the first 3 seconds, set a readinessProbe or minReadySeconds with `apply`.',
+    'Set the image of a deployment, or create it\nInit containers and sidecars that use the same image are updated too. All other fields are left unchanged. Exits with 1 if the rollout fails, and with 3 if the change is rejected. By default, the new pods must stay ready for 15 seconds.',
     'deploy checkout --image shop/co:1.9.3',
     'deploy hello --image nginx:1.27 --create',
     'deploy checkout --image shop/co:1.9.3 --context us,eu,asia --soak 10m',
@@ -262,6 +264,7 @@ function addDelete(program: Command, run: Run): void {
     .addOption(setOption())
     .option('--files-root <folder>', FILES_ROOT)
     .option('--delete-data', 'also delete volume claims and database data permanently')
+    .addOption(riskOption())
     .option('-y, --yes', 'skip the confirmation prompt; required in scripts')
     .action(
       (

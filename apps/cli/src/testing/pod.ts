@@ -27,6 +27,7 @@ export async function startPod(
     NATS_SUBJECT_PREFIX: nats.prefix,
     IGNORE_MISSING_METRICS: 'true',
     IGNORE_INGRESS_ADDRESS: 'true',
+    DEFAULT_MIN_READY_SECONDS: '0',
     BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
     ADMIN_USERS: 'admin',
     ...settings,

@@ -69,6 +69,11 @@ function describeOutcome(subject: string, { waited, error }: WaitedRequest): Pro
   const reason = waited.message ?? error?.message ?? '';
   if (waited.health === 'Degraded' && waited.outcome !== 'degraded')
     return { tone: 'warning', message: `${subject} is rolled out, but not healthy. ${reason}` };
+  if (waited.pending && (waited.outcome === 'healthy' || waited.outcome === 'applied'))
+    return {
+      tone: 'warning',
+      message: `${subject} is not complete yet. ${waited.pending.join(' ')}`,
+    };
   switch (waited.outcome) {
     case 'applied':
     case 'healthy':

@@ -49,6 +49,7 @@ export async function startStack() {
     ADMIN_USERS: 'admin',
     IGNORE_MISSING_METRICS: 'true',
     IGNORE_INGRESS_ADDRESS: 'true',
+    DEFAULT_MIN_READY_SECONDS: '0',
     BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
   };
   const apps: App[] = [];

@@ -46,6 +46,7 @@ export function startPod(
       RECONCILE_INTERVAL: '1',
       IGNORE_MISSING_METRICS: 'true',
       IGNORE_INGRESS_ADDRESS: 'true',
+      DEFAULT_MIN_READY_SECONDS: '0',
       BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
       ...env,
     },

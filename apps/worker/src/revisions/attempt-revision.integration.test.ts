@@ -195,6 +195,7 @@ function attemptAs(
     listTeamNamespaces: async () => [],
     readLastingWarnings: async () => [],
     findHealthySpec: async () => null,
+    findNeighbors: async () => [],
   };
   return attemptRevision(deps, lease);
 }

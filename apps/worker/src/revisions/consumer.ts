@@ -5,11 +5,12 @@
  * Read next: handle-wake.ts.
  */
 import { newUuid, systemClock } from '@windlass/base';
+import { toManifestSettings } from '@windlass/deployment-model';
 import type { LeasedRevision } from '@windlass/deployment-store';
 import type { Consumption } from '@windlass/nats';
 import { createBulkhead, slowAfterMs } from '../bulkhead.ts';
 import type { WorkerContext } from '../context.ts';
-import { saveDrift } from '../sync/check-drift.ts';
+import { hasPendingRoute, saveDrift } from '../sync/check-drift.ts';
 import { catchUp, compareWithRecords, recordFound, recordWritten } from '../sync/handle-sync.ts';
 import { type AttemptDeps, attemptRevision } from './attempt-revision.ts';
 import { type HandleWakeDeps, handleWake } from './handle-wake.ts';
@@ -67,7 +68,6 @@ function toAttemptDeps(
   isLeased: () => boolean,
 ): AttemptDeps {
   const { settings, kube, signal, revisions, databases, teams, recovery } = context;
-  const { ingressClass, certificateIssuer, gateway, databaseWaitImage } = settings;
   const sync = { ...context.syncDeps, signal };
   let evidenceKept: Promise<void> | undefined;
   return {
@@ -79,7 +79,7 @@ function toAttemptDeps(
     teams,
     log: context.log,
     lockSettings: settings,
-    manifestSettings: { ingressClass, certificateIssuer, gateway, databaseWaitImage },
+    manifestSettings: toManifestSettings(settings),
     holdsLease: async () => isLeased() || revisions.renewLease(lease, settings.leaseMs),
     findSpec: revisions.findSpec,
     recordFound: (object) => recordFound(sync, lease, object),
@@ -88,8 +88,11 @@ function toAttemptDeps(
       evidenceKept ??= sync.evidence.keepBeforeChange(lease, object, signal);
       return evidenceKept;
     },
-    saveDrift: (objects, warnings) =>
-      saveDrift({ ...sync, driftSettings: settings }, lease, objects, warnings),
+    saveDrift: async (objects, warnings) => {
+      await saveDrift({ ...sync, driftSettings: settings }, lease, objects, warnings);
+      // The drift check notices the Gateway's response, and a client may be waiting for that.
+      if (hasPendingRoute(warnings)) await sync.store.postponeCheck(lease.namespace, 0);
+    },
     catchUp: (object) => catchUp(sync, lease, object, lease),
     isUnknown: async (object) => {
       const comparison = await compareWithRecords(sync, lease, object);

@@ -36,8 +36,7 @@ export async function readChange(
   { teams, manifestSettings }: ReadDeps,
   lease: LeasedRevision,
 ): Promise<DesiredChange> {
-  // Only the plan of a rollback uses `isTeam`, so other operations save the query.
-  const found = lease.operation === 'ROLLBACK' ? await teams.findNamespace(lease.namespace) : null;
+  const found = await teams.findNamespace(lease.namespace);
   const isTeam = found !== null && found.team !== null;
   return { ...lease, identity: toIdentity(lease), isTeam, settings: manifestSettings };
 }

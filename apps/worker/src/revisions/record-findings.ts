@@ -30,10 +30,11 @@ export async function recordFindings(
 
   // A new deployment has no row yet on which its warnings could be saved.
   const isCreated = state.deployment === null && written !== null;
-  if (isCreated && lasting.length > 0) await recordFound(written);
+  const awaitsAddress = change.spec.service?.type === 'LoadBalancer';
+  if (isCreated && (lasting.length > 0 || awaitsAddress)) await recordFound(written);
 
   // Most revisions have nothing to save or to clear, and skip the query.
-  if (mayHaveDrift(planned) || mayHaveWarnings(planned)) {
+  if (awaitsAddress || mayHaveDrift(planned) || mayHaveWarnings(planned)) {
     await saveDrift({ ...state, deployment: written ?? state.deployment, dependents }, lasting);
   }
 }

@@ -33,6 +33,7 @@ import { type LocksDeps, refreshLocks } from '../locks/config-map.ts';
 import { finalizeExpiredRuns } from '../revisions/finalize-runs.ts';
 import { checkCronJobs, listRuns } from './check-jobs.ts';
 import type { SyncDeps } from './handle-sync.ts';
+import type { CheckResult } from './share-checks.ts';
 
 type SaveDriftDeps = SyncDeps & {
   readonly driftSettings: {
@@ -72,12 +73,12 @@ const emptySpec: DeploymentSpec = { image: '', replicas: 0 };
  */
 const referenceCacheSizeMax = 50_000;
 
-/** Checks the deployments of one namespace. False if the namespace can't be read. */
-export async function checkDrift(deps: CheckDriftDeps, namespace: string): Promise<boolean> {
+/** Checks the deployments of one namespace. It fails if the namespace can't be read. */
+export async function checkDrift(deps: CheckDriftDeps, namespace: string): Promise<CheckResult> {
   if (deps.referenceCache.size > referenceCacheSizeMax) deps.referenceCache.clear();
   try {
-    await checkNamespace(deps, namespace);
-    return true;
+    const warnings = await checkNamespace(deps, namespace);
+    return hasPendingRoute(warnings) ? 'unsettled' : true;
   } catch (error) {
     if (deps.signal.aborted || !(error instanceof KubeError)) throw error;
     deps.log.warn('drift_not_checked', { namespace, reason: error.message });
@@ -85,10 +86,10 @@ export async function checkDrift(deps: CheckDriftDeps, namespace: string): Promi
   }
 }
 
-/** Lists each kind of object once for the whole namespace, then checks each deployment. */
-async function checkNamespace(deps: CheckDriftDeps, namespace: string): Promise<void> {
+/** Lists each kind of object once for the whole namespace, then checks each deployment. Returns their warnings. */
+async function checkNamespace(deps: CheckDriftDeps, namespace: string): Promise<Warning[]> {
   const listed = await deps.store.listDriftCandidates(namespace);
-  if (listed.length === 0) return;
+  if (listed.length === 0) return [];
   const candidates = listed.map((each) => ({ ...each, spec: each.spec ?? emptySpec }));
 
   const scope = { namespace, signal: deps.signal };
@@ -99,6 +100,7 @@ async function checkNamespace(deps: CheckDriftDeps, namespace: string): Promise<
   const runsByRequest = hasCronJobs ? await listRuns(deps, namespace) : null;
   const preflight = createPreflight(deps, scope, deps.referenceCache);
 
+  const found: Warning[] = [];
   for (const candidate of candidates) {
     const objects = findObjects(toIdentity(candidate), candidate.spec);
     // The sync reports a Deployment that was deleted or replaced.
@@ -109,14 +111,23 @@ async function checkNamespace(deps: CheckDriftDeps, namespace: string): Promise<
     if (open?.revision === liveRevision) {
       // The pods and cron jobs may belong to either spec, so their earlier results stay.
       await saveDrift(deps, { ...candidate, nextSpec: open.spec }, objects, candidate.warnings);
+      found.push(...candidate.warnings);
     } else {
-      await saveDrift(deps, candidate, objects, await findWarnings(preflight, candidate, objects));
+      const warnings = await findWarnings(preflight, candidate, objects);
+      await saveDrift(deps, candidate, objects, warnings);
+      found.push(...warnings);
       await checkCronJobs(deps, candidate, objects, runsByRequest?.get(candidate.request));
     }
     // Yields to the event loop, so that thousands of comparisons don't delay the renewal of leases.
     await setImmediate();
   }
   await finalizeExpiredRuns(deps, namespace, Date.now());
+  return found;
+}
+
+/** That lasts at most five minutes. Then the route counts as not served. */
+export function hasPendingRoute(warnings: readonly Warning[]): boolean {
+  return warnings.some(({ code }) => code === 'route-pending');
 }
 
 /** The warnings that apply to the deployment as it is, such as a Secret that is missing. */
@@ -153,13 +164,16 @@ export async function saveDrift(
   const applied = { ...deployment, identity: toIdentity(deployment), settings: { gateway } };
   const { nextSpec } = deployment;
   const nowMs = Date.now();
+  const { overdue, pending } = findUndelivered(applied, objects, nowMs);
   const drift = [
     ...(nextSpec ? findDriftBetween(applied, nextSpec, objects) : findDrift(applied, objects)),
     ...findPartialChange(applied, objects),
     ...findAutoscalerProblem(applied, objects, nowMs, ignoreMissingMetrics),
-    ...findUndelivered(applied, objects, nowMs),
+    ...overdue,
   ];
-  const warnings = allWarnings.filter((warning) => !isReportedAsDrift(warning, drift));
+  // The caller may pass stored warnings, whose pending objects are out of date.
+  const others = allWarnings.filter(({ code }) => code !== 'still-pending');
+  const warnings = [...others, ...pending].filter((warning) => !isReportedAsDrift(warning, drift));
 
   const stored = [deployment.drift ?? null, deployment.warnings ?? null];
   const isAlreadyStored = canonicalJson([drift, warnings]) === canonicalJson(stored);

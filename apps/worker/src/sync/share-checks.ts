@@ -10,11 +10,13 @@ import type { ObservedStore } from '@windlass/deployment-store';
 import { createDueWork, type DueWork, type OwnTasks, type Task } from '@windlass/lifecycle';
 import type { Log } from '@windlass/telemetry';
 
+/** Whether it has succeeded. `unsettled`: it has, but is due again with the next poll. */
+export type CheckResult = boolean | 'unsettled';
+
 type SharedChecks = {
   readonly store: Pick<ObservedStore, 'findPostponedChecks' | 'leaseCheck' | 'postponeCheck'>;
   readonly listNames: () => Promise<readonly string[]>;
-  /** Resolves with false if the check has failed. */
-  readonly check: (name: string, signal: AbortSignal) => Promise<boolean>;
+  readonly check: (name: string, signal: AbortSignal) => Promise<CheckResult>;
   readonly log: Pick<Log, 'warn'>;
 };
 
@@ -78,9 +80,10 @@ export function shareChecks(checks: SharedChecks, intervalMs: number, periodMs: 
 
   async function checkAndPostpone(name: string, signal: AbortSignal): Promise<boolean> {
     const periodEndsAtMs = performance.now() + periodMs;
-    const hasSucceeded = await checks.check(name, signal);
-    if (hasSucceeded) await store.postponeCheck(name, periodEndsAtMs - performance.now());
-    return hasSucceeded;
+    const result = await checks.check(name, signal);
+    if (result === false) return false;
+    await store.postponeCheck(name, result === true ? periodEndsAtMs - performance.now() : 0);
+    return true;
   }
 
   return createDueWork({

@@ -95,6 +95,8 @@ export const testSettings = {
   gateway: null,
   ignoreIngressAddress: true,
   databaseWaitImage: 'none',
+  minReadySeconds: 0,
+  alwaysPullImages: true,
   ignoreMissingMetrics: true,
   keepCrashLogs: true,
   ownNamespace: null,

@@ -8,8 +8,10 @@ import {
   hasAmpleRoom,
   type Issuance,
   keepsPods,
+  listServedPorts,
   listUnknownTargets,
   listVolumeClaimNames,
+  type Neighbor,
   needsRoom,
   type ObjectName,
   operationProperties,
@@ -27,6 +29,7 @@ import {
 } from '@windlass/deployment-model';
 import { isDenied, type KubeClient } from '@windlass/kube';
 import { isTerminated, recountPods } from '@windlass/kube-model';
+import { shortName } from '@windlass/team-model';
 import { type ClusterReader, createClusterReader } from './cluster-reader.ts';
 import type { ReferenceCache } from './read-references.ts';
 import { readReservedUses } from './read-reserved.ts';
@@ -48,6 +51,12 @@ export type PreflightSources = {
     namespace: string,
     hosts: readonly string[],
   ) => Promise<readonly { namespace: string; team: string | null; hosts: readonly string[] }[]>;
+  /** @param query its `userId` is null in a team */
+  readonly findNeighbors: (query: {
+    readonly namespace: string;
+    readonly serviceName: string;
+    readonly userId: string | null;
+  }) => Promise<readonly Neighbor[]>;
   readonly findHealthySpec: (request: string) => Promise<DeploymentSpec | null>;
   readonly readLastingWarnings: (
     identifier: string,
@@ -204,7 +213,16 @@ async function readRecords(sources: PreflightSources, { change, calls }: Proposa
     ...(writesHosts && (await readHosts(sources, usage, namespace))),
     healthySpec: mayLeaveData ? await sources.findHealthySpec(requestId) : null,
     reported: hasUnknownTarget ? await sources.readLastingWarnings(identifier, requestId) : [],
+    neighbors: await readNeighbors(sources, change, usage),
   };
+}
+
+async function readNeighbors(sources: PreflightSources, change: Proposal['change'], usage: Usage) {
+  const before = change.applied === null ? [] : listServedPorts(change.applied.spec);
+  if (before.every((port) => usage.ports.served.includes(port))) return [];
+  const { identifier, namespace, userId } = change.identity;
+  const serviceName = shortName(identifier);
+  return sources.findNeighbors({ namespace, serviceName, userId: change.isTeam ? null : userId });
 }
 
 async function readHosts(sources: PreflightSources, { routes }: Usage, namespace: string) {

@@ -49,6 +49,7 @@ import { createAcceptRequest } from './requests/accept-request.ts';
 import { checkAddresses } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
 import { listLiveRecords } from './requests/clear-namespace.ts';
+import { findNeighbors } from './requests/find-neighbors.ts';
 import { findHealthySpec } from './requests/find-rollback-spec.ts';
 import { findRevisionByKey, getAwaited, readWarnings } from './requests/get-awaited.ts';
 import {
@@ -130,6 +131,7 @@ export function createDeploymentStores(postgres: Postgres) {
         readWarnings,
         readLastingWarnings,
         findHealthySpec,
+        findNeighbors,
         findRevisionByKey,
         getAdopted,
         countUsage,
@@ -165,6 +167,7 @@ export function createDeploymentStores(postgres: Postgres) {
         addWarnings,
         readLastingWarnings,
         findHealthySpec,
+        findNeighbors,
         requeueRevision,
         readReleaseCommand,
         recordReleaseCommand,

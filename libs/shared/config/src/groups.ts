@@ -208,6 +208,20 @@ export const manifestSettings = {
     description:
       "For an ingress controller that publishes no address: doesn't warn about Ingresses without one.",
   }),
+  minReadySeconds: setting.integer({
+    env: 'DEFAULT_MIN_READY_SECONDS',
+    default: 15,
+    min: 0,
+    max: 300,
+    description:
+      'For a spec without `minReadySeconds`: how long a new pod must stay ready before it replaces an old one. A deployment gets a new value with its next pods.',
+  }),
+  alwaysPullImages: setting.boolean({
+    env: 'ALWAYS_PULL_IMAGES',
+    default: true,
+    description:
+      "New pods in teams' namespaces get `imagePullPolicy: Always`, so they need the registry to start. `false`, for clusters that load images by hand, lets a team run any image that a node has cached.",
+  }),
   databaseWaitImage: setting.string({
     env: 'DATABASE_WAIT_IMAGE',
     default: 'none',

@@ -137,6 +137,15 @@ export const errorRegistry = {
     transient: false,
     description: 'The operation is not possible in the current state of the resource.',
   },
+  'unsafe-change': {
+    status: 409,
+    title: 'The change has a risk that was not accepted',
+    grpcStatus: 'FAILED_PRECONDITION',
+    exitCode: 'Rejected',
+    transient: false,
+    description:
+      'Another deployment calls the one that you want to delete. Change that one first, or accept the risk.',
+  },
   'refused-by-kubernetes': {
     status: 409,
     title: 'Kubernetes has rejected the request',

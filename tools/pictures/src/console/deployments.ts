@@ -133,7 +133,7 @@ export const checkoutDiagnosis: Schemas['Diagnosis'] = {
     at: ago(15),
     text: cause,
   },
-  stillWorks: '3 pods of revision 40 are serving traffic',
+  stillWorks: '3 pods of revision 40 are ready',
   next: [
     { action: 'logs', label: 'View logs before the crash', previous: true },
     { action: 'compare', label: 'View changes in revision 41', revision: 41 },

@@ -133,7 +133,7 @@ export const groupedOverview: Overview = {
       name: 'checkout',
       state: 'progressing',
       title: 'Pods are not ready',
-      summary: 'Progressing for 4 min, with no pods serving traffic (NotReady)',
+      summary: 'Progressing for 4 min, with no pods ready (NotReady)',
       causes: [outageText],
       dependency: { name: 'orders', namespace: 'shop', text: outageText },
       next: [

@@ -29,6 +29,7 @@ export const warningSchema = schemaFor<PublicWarning>()(
             from: Type.Optional(nullableText('The claim, database or port before the change.')),
             to: Type.Optional(nullableText('The claim, database or port after the change.')),
             claim: Type.Optional(Type.String()),
+            caller: Type.Optional(Type.String({ description: 'The name of a deployment.' })),
             port: Type.Optional(
               Type.String({ description: 'Such as `8080`, `53/UDP` or `http`.' }),
             ),

@@ -34,7 +34,7 @@ export const changeQuery = Type.Object(
     acceptRisk: Type.Optional(
       Type.String({
         description:
-          'For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer.',
+          'For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer.',
         maxLength: 100,
         pattern: `^(?:all|${riskPattern}(?:,${riskPattern})*)$`,
         'x-form': `all, or some of ${risks.join(', ')}, separated by commas`,

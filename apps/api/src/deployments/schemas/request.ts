@@ -130,6 +130,11 @@ const requestSchema = Type.Object(
           reason: Type.Optional(Type.String({ description: 'Why it has that health.' })),
           message: Type.Optional(Type.String({ description: 'The reason as text.' })),
           next: Type.Optional(nextSteps),
+          pending: Type.Optional(
+            Type.Array(Type.String(), {
+              description: 'What the cluster has yet to deliver, such as a larger volume.',
+            }),
+          ),
           warnings: Type.Optional(warningsSchema('The warnings of the revision, if it has any.')),
         },
         { description: 'Only with ?wait.' },

@@ -25,6 +25,7 @@ export const changeProblems = [
   'deletion-in-progress',
   'queue-full',
   'conflict',
+  'unsafe-change',
   'version-mismatch',
   'idempotency-payload-mismatch',
   'policy-violation',

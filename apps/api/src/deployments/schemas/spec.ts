@@ -225,7 +225,7 @@ export const specProperties: Readonly<Record<string, object>> = {
   replicas: replicasSchema,
   strategy,
   minReadySeconds: integer(
-    'Seconds that a pod must be ready before it counts as available.',
+    'Seconds that a new pod must stay ready before it replaces an old one. Default: 15, unless an admin has changed that.',
     0,
     secondsMax,
   ),
@@ -242,6 +242,10 @@ export const specProperties: Readonly<Record<string, object>> = {
   disruptionBudget,
   preStopSleep: Type.Boolean({
     description: 'With `service`, containers sleep for 5 s before they stop, unless this is false.',
+  }),
+  defaultReadinessProbe: Type.Boolean({
+    description:
+      "With `service`, a container without a readiness probe gets one on the Service's first TCP target, unless this is false.",
   }),
   volumeClaims,
   files,

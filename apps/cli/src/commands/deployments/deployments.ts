@@ -189,7 +189,8 @@ export async function deleteDeployment(
   id: string,
   options: DeleteOptions,
 ): Promise<View> {
-  const params = { path: { id }, query: options.deleteData ? { data: 'delete' as const } : {} };
+  const data = options.deleteData && { data: 'delete' as const };
+  const params = { path: { id }, query: { ...data, ...session.risk } };
   const response = await bodyOf(session.api.DELETE('/api/v1/deployments/{id}', { params }));
   return finish(session, toChange(response), options);
 }

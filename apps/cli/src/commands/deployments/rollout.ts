@@ -113,13 +113,20 @@ function waitForChange(
 
 /** One line of progress, or an empty text if there is nothing to say. */
 async function readProgress(
-  { api }: Session,
+  { api, warn }: Session,
   { identifier, revision, spec }: Request,
   signal: AbortSignal,
 ): Promise<string> {
   const live = await bodyOf(api.GET('/api/v1/deployments/{id}', { ...withId(identifier), signal }));
-  if (live.revision >= revision)
-    return [live.healthMessage, ...live.warnings.map(({ message }) => message)].join('. ');
+  if (live.revision >= revision) {
+    const isPending = ({ code }: { code: string }) => code.endsWith('-pending');
+    warn(
+      identifier,
+      live.warnings.filter((each) => !isPending(each)),
+    );
+    const route = live.warnings.find(({ code }) => code === 'route-pending');
+    return live.health === 'Healthy' && route ? route.message : live.healthMessage;
+  }
   // A release shows its own log instead.
   return spec.release === undefined ? 'not applied yet' : '';
 }
@@ -161,8 +168,10 @@ export function describeResult(
   last: WaitedRequest,
 ): string {
   const { identifier: name, revision, operation } = request;
-  const { outcome } = last.waited;
+  const { outcome, pending = [] } = last.waited;
   const verb = changed ? verbs[operation] : 'unchanged';
+  if (pending.length > 0 && outcome !== 'suspended')
+    return `${verb}: revision ${last.revision} is applied, but not complete yet. ${pending.join(' ')}`;
   if (outcome === 'healthy') return `${verb}: revision ${last.revision} is healthy`;
   if (outcome === 'unverified')
     return `${verb}: revision ${last.revision} was not verified (0 pods)`;
@@ -232,8 +241,10 @@ async function fetchLastLogLines(session: Session, name: string): Promise<string
     readCurrent,
   );
   // The failing pods still exist, so saved lines are those of an earlier failure.
-  const { pods, container, lines } = log.savedRevision === undefined ? log : await readCurrent();
+  const { pods, container, lines, notice } =
+    log.savedRevision === undefined ? log : await readCurrent();
   const source = `container ${container} in pod ${pods.join(', ')}`;
   if (lines.length === 0) return [`the log of ${source} is empty`];
-  return [`last log lines of ${source}:`, ...lines.map((line) => `| ${line}`)];
+  const notices = notice === undefined ? [] : [notice];
+  return [`last log lines of ${source}:`, ...lines.map((line) => `| ${line}`), ...notices];
 }

@@ -166,7 +166,7 @@ items:
 
     const stuck = 'nodeSelector: {pool: none}, progressDeadlineSeconds: 1';
     expect(await failing(`${apply(2)} --rollback-on-failure`, file('replicas: 2', stuck))).toMatch(
-      /^1 (?!.*serving traffic).*front in \S+ was rolled back to revision 1.*back in \S+ was rolled back to revision 1/s,
+      /^1 (?!.*pods? (of revision \d+ )?(is|are) ready).*front in \S+ was rolled back to revision 1.*back in \S+ was rolled back to revision 1/s,
     );
     expect(
       (await windlass(`${apply(1)} --dry-run`, file('replicas: 1'))).match(/unchanged/g),

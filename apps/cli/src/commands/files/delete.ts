@@ -2,7 +2,7 @@
 import { bodyOf } from '@windlass/api-client';
 import { formatNames, mapConcurrently } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
-import { formatIdentifier, routeRoles } from '@windlass/team-model';
+import { formatIdentifier, routeRoles, shortName, splitIdentifier } from '@windlass/team-model';
 import { Failure, throwIfAny, toFailure } from '../../failure.ts';
 import type { View } from '../../output.ts';
 import type { Session } from '../../session.ts';
@@ -47,7 +47,7 @@ export async function deleteAll(
   const found = deleted.toSorted(
     (left, right) => Number(left.kind === 'database') - Number(right.kind === 'database'),
   );
-  await checkFirst(session, found, options);
+  const callEachOther = await checkFirst(session, found, options);
   const databases = found.filter(({ kind }) => kind === 'database');
   const deployments = documents.flatMap(({ kind, name }) => (kind === 'deployment' ? name : []));
   for (const { name } of databases) {
@@ -58,7 +58,8 @@ export async function deleteAll(
   const data = options.deleteData ? ', and the data permanently' : ', and keep the data';
   const action = `delete ${found.map(formatDocument).join(', ')}${databases.length > 0 || options.deleteData ? data : ''}`;
   if (found.length > 0) await confirm(session, action, options.yes);
-  await session.out.printEach(deleteDocuments(session, found, claims, options));
+  const risk = callEachOther ? ({ acceptRisk: 'broken-caller' } as const) : session.risk;
+  await session.out.printEach(deleteDocuments({ ...session, risk }, found, claims, options));
   for (const note of steps.flatMap(({ notes }) => notes)) session.out.note(note);
 }
 
@@ -120,25 +121,23 @@ function groupDeletions(
   return [independent, ...sharing.map((each) => [each]), databases];
 }
 
-/** Finds the problems of all documents before the first one is deleted. */
+/** Finds the problems of all documents before the first one is deleted. True if one calls another. */
 async function checkFirst(
   session: Session,
   documents: readonly Document[],
   { wait }: DeleteOptions,
-) {
+): Promise<boolean> {
   try {
-    await tryEach(
-      documents,
-      REQUESTS_AT_ONCE_MAX,
-      withPlace(session, (each) => dryRunDeletion(session, each)),
-    );
+    const check = withPlace(session, (each) => dryRunDeletion(session, each, documents));
+    return (await tryEach(documents, REQUESTS_AT_ONCE_MAX, check)).includes(true);
   } catch (error) {
     if (!(error instanceof Failure) || error.exitCode !== ExitCode.TryAgain) throw error;
     // Dry runs need the cluster, but deletions are accepted without it.
-    if (documents.length === 1) return;
+    if (documents.length === 1) return false;
     const notes = ['Nothing was changed. To continue without checking the files, add --no-wait.'];
     if (wait) throw new Failure(error.code, error.message, { notes });
     session.out.note(`warning: The files were not checked first. ${error.message}`);
+    return false;
   }
 }
 
@@ -183,12 +182,27 @@ async function fetchAfterDeletion(session: Session, id: string, options: DeleteO
   return fetchDatabase(session, id);
 }
 
-/** The API has none for databases. */
-async function dryRunDeletion(session: Session, { kind, name }: Document) {
-  if (kind === 'database') return;
-  const params = { path: { id: name }, query: { dryRun: 'server' } } as const;
+/** The API has none for databases. True if the deployment has callers, and may be deleted anyway. */
+async function dryRunDeletion(session: Session, document: Document, all: readonly Document[]) {
+  if (document.kind === 'database') return false;
+  const query = { dryRun: 'server', ...session.risk } as const;
+  const params = { path: { id: document.name }, query };
   const dryRun = await bodyOf(session.api.DELETE('/api/v1/deployments/{id}', { params }));
-  // With `rbac.dryRun: false`, the cluster denies the API what it allows the workers.
-  const problems = 'valid' in dryRun ? dryRun.problems : [];
-  assertValid(session, { problems: problems.filter(({ code }) => code !== 'permission-missing') });
+  if (!('valid' in dryRun)) return false;
+  const calls = dryRun.warnings?.filter(({ code }) => code === 'service-in-use') ?? [];
+  const { namespace } = splitIdentifier(document.name);
+  const deletedNames = all
+    .filter(
+      ({ kind, name }) => kind === 'deployment' && splitIdentifier(name).namespace === namespace,
+    )
+    .map(({ name }) => shortName(name));
+  const harmless = calls.filter(({ parameters }) =>
+    deletedNames.includes(parameters?.caller ?? ''),
+  );
+  const problems = dryRun.problems
+    // With `rbac.dryRun: false`, the cluster denies the API what it allows the workers.
+    .filter(({ code }) => code !== 'permission-missing')
+    .filter(({ message }) => !harmless.some((call) => message.startsWith(call.message)));
+  assertValid(session, { problems });
+  return calls.length > 0;
 }

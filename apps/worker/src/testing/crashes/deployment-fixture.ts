@@ -101,6 +101,7 @@ const revisionReads = [
   'findDue',
   'findSpec',
   'findHealthySpec',
+  'findNeighbors',
   'listCurrentSpecs',
   'listSpecs',
   'readLastingWarnings',

@@ -4,6 +4,7 @@ import { canonicalJson, isObject } from '@windlass/base';
 import type { ConfigMap, Deployment, HttpRoute, Ingress } from '@windlass/kube-model';
 import { type ClusterState, createdFor, readCronJobEntries } from '../changes/index.ts';
 import { getOwnedFields } from '../changes/lost-fields.ts';
+import { withoutAddedDefaults } from '../changes/plan-defaults.ts';
 import { compact, type Fields, getMember, toFields, toItems, unlessEmpty } from '../pod/fields.ts';
 import { findFilesName, listFilesMounts } from '../spec/files.ts';
 import { findOwnRule, listPaths, toIngressShape } from '../spec/http-route.ts';
@@ -39,8 +40,9 @@ export function readOwnSpec(
   const { maxUnavailable, minAvailable } = readSpecs('PodDisruptionBudget')[0] ?? {};
   const disruptionBudget = unlessEmpty(compact({ maxUnavailable, minAvailable }));
   const restartedAt = live.spec?.template?.metadata?.annotations?.[annotationNames.restartedAt];
+  const plain = withoutAddedDefaults(live, applied ?? {}, container);
   const spec = {
-    ...(service ? readServingSpec : readSpec)(live, container),
+    ...(service ? readServingSpec : readSpec)(plain, container),
     ...readFiles(live, container, dependents.ConfigMap),
     ...(live.spec?.['paused'] === true && { paused: true }),
     ...readReleaseCommand(live),

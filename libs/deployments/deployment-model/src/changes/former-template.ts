@@ -13,6 +13,7 @@ import {
   readOwnership,
   readRestored,
 } from '../spec/index.ts';
+import { hasPodDefault, withAlwaysPull } from '../spec/pod-defaults.ts';
 import type { DesiredChange } from './objects.ts';
 import { reapply } from './plan-deployment.ts';
 
@@ -42,8 +43,13 @@ export function formerTemplate(
   if (found === undefined || !restored?.isNamed) return found ?? null;
   // The user named this revision, so its spec overrides outside changes, except for `restartedAt`.
   const { restartedAt: _restartedAt, ...fields } = spec;
-  const reapplied = reapply({ template: found }, fields, containerName(identity));
-  const template = withLocksVolumeOf(reapplied['template'], found);
+  const main = containerName(identity);
+  const reapplied = withLocksVolumeOf(
+    reapply({ template: found }, fields, main)['template'],
+    found,
+  );
+  const isPulled = hasPodDefault(found, 'imagePullPolicy');
+  const template = isPulled ? withAlwaysPull(reapplied, spec, main) : reapplied;
   return spec.files ? withFiles(template, spec.files, identity) : template;
 }
 

@@ -23,6 +23,7 @@ export type {
   PlannedCall,
   PlannedKind,
 } from './objects.ts';
+export { toManifestSettings } from './objects.ts';
 export { createdFor, getPodRevision, isShared } from './ownership.ts';
 export { Obstacle, obstacleCodes, type Plan, planDeletion } from './plan-change.ts';
 export { findLive } from './plan-dependents.ts';

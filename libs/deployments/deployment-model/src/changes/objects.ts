@@ -10,7 +10,25 @@ export type ManifestSettings = Partial<IngressSettings> & {
   /** The setting GATEWAY. Null: new deployments get an Ingress. */
   readonly gateway?: string | null;
   readonly databaseWaitImage?: string;
+  /** The setting DEFAULT_MIN_READY_SECONDS. */
+  readonly minReadySeconds?: number;
+  /** The setting ALWAYS_PULL_IMAGES. */
+  readonly alwaysPullImages?: boolean;
 };
+
+/** Leaves out an app's other settings, which include passwords. */
+export function toManifestSettings(all: Required<ManifestSettings>): Required<ManifestSettings> {
+  const { ingressClass, certificateIssuer, gateway, databaseWaitImage } = all;
+  const { minReadySeconds, alwaysPullImages } = all;
+  return {
+    ingressClass,
+    certificateIssuer,
+    gateway,
+    databaseWaitImage,
+    minReadySeconds,
+    alwaysPullImages,
+  };
+}
 
 export type DesiredChange = {
   readonly identity: DeploymentIdentity;
@@ -19,10 +37,7 @@ export type DesiredChange = {
   readonly spec: DeploymentSpec;
   /** The change as a JSON Merge Patch of the spec; null: all fields. */
   readonly patch: object | null;
-  /**
-   * Whether the namespace belongs to a team, whose members share its Secrets. Only used by
-   * rollbacks.
-   */
+  /** Whether the namespace belongs to a team, whose members share its Secrets. */
   readonly isTeam?: boolean;
   /** The risks for which the preflight check only warns, separated by commas, or `all`. */
   readonly acceptedRisk?: string | null;

@@ -28,6 +28,7 @@ import type {
   PlannedKind,
 } from './objects.ts';
 import { canWrite, canWriteDependent, isShared } from './ownership.ts';
+import { addDefaultsToNew } from './plan-defaults.ts';
 import {
   type Dependent,
   listDependents,
@@ -152,11 +153,12 @@ export function planDeletion(
  * A paused Deployment gets no pods, so a deleted one is recreated unpaused, unless this change
  * pauses it.
  */
-function planCreation({ identity, applied, patch, spec }: DesiredChange): PlannedCall {
+function planCreation(change: DesiredChange): PlannedCall {
+  const { identity, applied, patch, spec } = change;
   const keepsPause = applied === null || patch === null || 'paused' in patch;
   const replicas = spec.replicas && (spec.autoscale?.min ?? spec.replicas);
   const paused = keepsPause ? {} : { paused: false };
-  const object = toDeployment({ ...spec, replicas, ...paused }, identity);
+  const object = addDefaultsToNew(toDeployment({ ...spec, replicas, ...paused }, identity), change);
   return { kind: 'Deployment', name: objectName(identity), verb: 'create', object };
 }
 

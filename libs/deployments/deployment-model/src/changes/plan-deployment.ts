@@ -17,6 +17,7 @@ import { needsPreStop, withPreStop } from '../spec/pre-stop.ts';
 import { podSelector, toPatchCall, withOwnMetadata } from './calls.ts';
 import { inLiveOrder, merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from './objects.ts';
+import { addDefaults, withoutAddedDefaults } from './plan-defaults.ts';
 
 /**
  * `before`: the last applied spec. `named`: the fields that the change sets explicitly (see
@@ -54,12 +55,27 @@ export function findUnexpectedRevision(
 
 /** @param autoscaled the replica count, if an autoscaler decides it */
 export function planDeployment(
+  change: DesiredChange,
+  baseline: Baseline,
+  live: Deployment,
+  state: ClusterState,
+  autoscaled: number | null,
+): PlannedCall | null {
+  const { before } = baseline;
+  const plain = withoutAddedDefaults(live, before, containerName(change.identity));
+  const planned = mergeChange(change, baseline, plain, state, autoscaled);
+  const isRestored = state.formerTemplate !== null;
+  const desired = addDefaults(planned, change, { live, plain, before, isRestored });
+  return toPatchCall('Deployment', live, toMergePatch(live, desired));
+}
+
+function mergeChange(
   { identity, spec }: DesiredChange,
   { before, named }: Baseline,
   live: Deployment,
   { formerTemplate }: ClusterState,
   autoscaled: number | null,
-): PlannedCall | null {
+): Deployment {
   const main = containerName(identity);
   // After an adoption or a rollback, the spec's labels and annotations describe the pods. The
   // Deployment's own metadata only gets the entries that changed.
@@ -96,7 +112,8 @@ export function planDeployment(
     replicas: autoscaled ?? replicas,
     template: formerTemplate ? hooked : withUpdatedLocks(hooked, live, spec),
   };
-  return toPatchCall('Deployment', live, toMergePatch(live, { ...merged, spec: desired }));
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a merge keeps the shape
+  return { ...merged, spec: desired } as Deployment;
 }
 
 /** An older form of the locks' volume is no reason to replace the pods. */

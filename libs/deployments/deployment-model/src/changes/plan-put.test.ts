@@ -47,7 +47,7 @@ describe('a PUT, compared with the last spec', () => {
     [{ ports: [port] }, { ports: [{ ...port, protocol: 'TCP' }] }],
     [{}, { args: [], labels: {}, securityContext: { capabilities: { add: [] } } }],
     [{}, { strategy: { type: 'RollingUpdate', maxSurge: '25%', maxUnavailable: '25%' } }],
-    [{}, { minReadySeconds: 0, progressDeadlineSeconds: 600, revisionHistoryLimit: 10 }],
+    [{}, { progressDeadlineSeconds: 600, revisionHistoryLimit: 10 }],
     [
       {},
       { dnsPolicy: 'ClusterFirst', enableServiceLinks: false, hostNetwork: false, affinity: {} },

@@ -50,9 +50,12 @@ describe('a volume', () => {
     ['waits for its node', { conditions: pending }, 11, true],
     ['waits for a pod to mount it', { conditions: pending, readyReplicas: 0 }, 60, false],
     ['others have asked to grow', { request: '3Gi', capacity: '2Gi', manager: 'kubectl' }, 3, true],
-  ])('that %s', (_title, differences, minutes, isReported) => {
+  ])('that %s', (title, differences, minutes, isReported) => {
     const found = findUndelivered({ spec }, toState(differences), minutes * minuteMs);
-    expect(found.map(({ reason }) => reason)).toEqual(isReported ? ['VolumeNotExpanded'] : []);
+    const isTooSmall = !['has grown', 'is not bound'].includes(title);
+    const reasons = found.overdue.map(({ reason }) => reason);
+    expect(reasons).toEqual(isReported ? ['VolumeNotExpanded'] : []);
+    expect(found.pending).toHaveLength(isTooSmall && !isReported ? 1 : 0);
   });
 
   it.each([
@@ -68,7 +71,7 @@ describe('a volume', () => {
 });
 
 it.each([
-  [[], 9, []],
+  [[], 9, ['still-pending']],
   [[], 11, ['LoadBalancerPending']],
   [[{ ip: '192.0.2.1' }], 11, []],
 ])('a load balancer with the addresses %j after %i minutes', (ingress, minutes, reasons) => {
@@ -79,5 +82,6 @@ it.each([
   };
   const state = { deployment: toDeployment(spec, identity), dependents: { Service: [service] } };
   const found = findUndelivered({ spec }, state, minutes * minuteMs);
-  expect(found.map(({ reason }) => reason)).toEqual(reasons);
+  const pending = found.pending.map(({ code }) => code);
+  expect([...found.overdue.map(({ reason }) => reason), ...pending]).toEqual(reasons);
 });

@@ -22,6 +22,7 @@ import { describePrerequisites } from '../files/plan-waits.ts';
 import { getShownHealth, ShownHealth } from '../health/index.ts';
 import { keptSeconds } from '../jobs/index.ts';
 import { getReplayRole } from '../requests/replay-role.ts';
+import { mentionCalledChanges } from './called-changes.ts';
 import { addDataWarning } from './data-warning.ts';
 import { removeDeadEnds } from './dead-ends.ts';
 import { explainEarlierFailure } from './earlier-failure.ts';
@@ -58,7 +59,7 @@ export function diagnoseDeployment(details: DeploymentDetails, nowMs: number): D
   const own = removeDeadEnds(explainState(details, nowMs), details);
   const withOutages = followDatabases(own, details, nowMs);
   const withLockWaits = (details.lockWaits ?? []).reduce(mentionLockWaits, withOutages);
-  return addDataWarning(withLockWaits, details, nowMs);
+  return addDataWarning(mentionCalledChanges(withLockWaits, details, nowMs), details, nowMs);
 }
 
 function explainState(details: DeploymentDetails, nowMs: number): Diagnosis {
@@ -296,7 +297,7 @@ function explainFailure(observed: Observed, context: Context): Explanation {
     formatSince(at, nowMs),
   );
   const duration = downAge === age ? '' : ` for ${downAge}`;
-  const outage = readyReplicas === 0 ? `, with no pods serving traffic${duration}` : '';
+  const outage = readyReplicas === 0 ? `, with no pods ready${duration}` : '';
   const advice = adviseOnFacts(observed, context);
   return {
     title: getTitle(observed, exitCode, hasWorked),
@@ -457,16 +458,14 @@ function showReleaseCommandLog({ job }: { readonly job: string }) {
   return { action: 'run-logs', label: 'View the log of the release', id: job } as const;
 }
 
-/** Such as `3 pods of revision 40 are serving traffic`. Null if none is, or if that is unknown. */
+/** Such as `3 pods of revision 40 are ready`. Null if none is, or if that is unknown. */
 function describeReadyPods(details: DeploymentDetails): string | null {
   const { deployment, pods } = details;
   if (deployment === null || (pods === null && deployment.unreadSince !== null)) return null;
   const ready = pods?.filter((pod) => pod.ready && pod.deletedAt === null);
   const count = ready?.length ?? deployment.readyReplicas;
   if (count === 0) return null;
-  const isUnreachable = [...listDriftProblems(details), ...listWarnings(details)].some(isCritical);
-  const state = isUnreachable ? 'ready' : 'serving traffic';
   const [revision = null, ...others] = new Set(ready?.map((pod) => pod.revision));
   const which = revision === null || others.length > 0 ? '' : ` of revision ${revision}`;
-  return `${formatCount(count, 'pod')}${which} ${count === 1 ? 'is' : 'are'} ${state}`;
+  return `${formatCount(count, 'pod')}${which} ${count === 1 ? 'is' : 'are'} ready`;
 }

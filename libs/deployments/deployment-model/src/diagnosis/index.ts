@@ -1,4 +1,5 @@
 /** What is wrong with a deployment. problems.ts decides, and diagnose.ts explains. */
+export { calledChangeMsMax, listCalledServices } from './called-changes.ts';
 export { checkRollback, type RollbackFacts } from './check-rollback.ts';
 export { findDataWarning, listRestores, type ReleaseCommandHistory } from './data-warning.ts';
 export { listDatabaseReferences, listSpecReferences } from './database-references.ts';

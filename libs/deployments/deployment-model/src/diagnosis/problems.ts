@@ -188,7 +188,9 @@ export type LastingWarning = Warning & Pick<DriftProblem, 'severity' | 'since'>;
 /** The findings of the preflight check whose cause still lasts. They don't affect the health. */
 export function listWarnings({ deployment }: DeploymentFacts): LastingWarning[] {
   if (deployment === null || goneHealths.includes(deployment.health)) return [];
-  return (deployment.warnings ?? []).map((each) => ({
+  // What is pending only becomes a problem when it is overdue.
+  const problems = deployment.warnings?.filter(({ code }) => !code.endsWith('-pending')) ?? [];
+  return problems.map((each) => ({
     ...each,
     severity: each.severity ?? 'warning',
     since: new Date(each.certificate?.sinceMs ?? deployment.healthSince),

@@ -23,6 +23,18 @@ export type Revision = Omit<DeploymentFacts['revisions'][number], 'spec'> & {
   readonly createdBy: string;
 };
 
+export type NeighborRevision = Pick<
+  Revision,
+  | 'revision'
+  | 'operation'
+  | 'status'
+  | 'spec'
+  | 'previousSpec'
+  | 'restartCause'
+  | 'createdAt'
+  | 'createdBy'
+> & { readonly identifier: string };
+
 export type Observed = NonNullable<DeploymentFacts['deployment']> & {
   readonly revision: number;
   readonly healthMessage: string;
@@ -66,6 +78,8 @@ export type DeploymentDetails = Pick<DeploymentFacts, 'deadLetter' | 'unfinished
   readonly outages?: ReadonlyMap<string, Outage>;
   /** Of the databases that it uses, and that the caller may see. Only read for `why`. */
   readonly lockWaits?: readonly LockWaits[];
+  /** The recent revisions in its namespace, newest first. Only read for `why`. */
+  readonly neighborRevisions?: readonly NeighborRevision[];
   /** When it last stopped being healthy. Only valid while it isn't. */
   readonly unhealthySince?: Date;
   /** Null if Windlass has created the Deployment. */

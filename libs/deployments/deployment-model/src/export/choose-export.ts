@@ -22,6 +22,8 @@ export function chooseExport(
     ...restoreDatabases(live, stored),
     ...(stored.volumeClaims && { volumeClaims: stored.volumeClaims }),
     ...(stored.preStopSleep === false && !live.service && { preStopSleep: false }),
+    ...(stored.defaultReadinessProbe === false && { defaultReadinessProbe: false }),
+    ...(stored.minReadySeconds === 0 && { minReadySeconds: live.minReadySeconds ?? 0 }),
     ...(creates && { createServiceAccount: true }),
   };
   const [before, after] = [toComparable(stored), toComparable(live)];
@@ -39,7 +41,7 @@ export function chooseExport(
 
 /** A pod can be written in several ways, for example with or without shorthands. */
 function toComparable(spec: DeploymentSpec): object {
-  const { strategy, minReadySeconds, progressDeadlineSeconds, revisionHistoryLimit } = spec;
+  const { strategy, minReadySeconds = 0, progressDeadlineSeconds, revisionHistoryLimit } = spec;
   const rollout = { strategy, minReadySeconds, progressDeadlineSeconds, revisionHistoryLimit };
   const replicas = spec.autoscale ? undefined : spec.replicas;
   const jobs = spec.jobs?.toSorted((left, right) => compareText(left.name, right.name));

@@ -33,6 +33,7 @@ import {
   type ObjectCondition,
   type Pod,
 } from '@windlass/kube-model';
+import { progressDeadlineSecondsDefault } from '../spec/checks/rollout.ts';
 import { parseFacts } from './facts.ts';
 import { findNewestPods, findOwnPods, getName, type NewestPods } from './newest-pods.ts';
 import {
@@ -49,9 +50,6 @@ import { Health, type RolloutHealth, type RolloutInput, stoppedMessage } from '.
 
 /** Limit of RolloutHealth.message, because the kubelet can write long messages. */
 const messageLengthMax = 1024;
-
-/** The default of Kubernetes. */
-const progressDeadlineSecondsDefault = 600;
 
 /** Most deletions are over by then, and never need their pods. */
 const deletionMs = 30_000;

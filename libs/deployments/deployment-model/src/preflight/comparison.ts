@@ -8,6 +8,7 @@ import { applyCall } from './apply-call.ts';
 import { stopsAllPods } from './stops-all-pods.ts';
 import type { Proposal, Risk, Surroundings, Warning } from './types.ts';
 import { listUndoneEdits, type UndoneEdit } from './undone-edits.ts';
+import { type IncomingCall, listIncomingCalls } from './usage/callers.ts';
 import { type Demand, toDemand } from './usage/demand.ts';
 import { type Room, toRoom } from './usage/room.ts';
 import { noUsage, toUsage, type Usage } from './usage/usage.ts';
@@ -22,6 +23,7 @@ export type Comparison = {
   /** Whether the ready pods stop before a new one is ready. */
   readonly stopsAllPods: boolean;
   readonly undoneEdits: readonly UndoneEdit[];
+  readonly incomingCalls: readonly IncomingCall[];
   /** Null if nothing changes. */
   readonly demand: Demand | null;
   readonly namespace: string;
@@ -59,6 +61,7 @@ export function toComparison(proposal: Proposal, surroundings: Surroundings): Co
     isRollback: readRestored(change.patch) !== undefined,
     stopsAllPods: !isPresentState && stopsAllPods(state.deployment, next),
     undoneEdits: isPresentState ? [] : listUndoneEdits(proposal, next),
+    incomingCalls: listIncomingCalls(change.identity, surroundings.neighbors),
     demand: toDemand(proposal, surroundings),
     ...toRoom(surroundings),
     namespace: change.identity.namespace,

@@ -8,13 +8,14 @@ export {
   type Effects,
   writesAssumedClaim,
 } from './effects.ts';
-export { preflight, toPublicWarning } from './preflight.ts';
+export { judgeDeletion, preflight, toPublicWarning } from './preflight.ts';
 export { addReservedUses, keepsPods, toPodAfter } from './reserved-uses.ts';
 export { listUnknownTargets } from './rules/ports.ts';
 export { checkRunQuota } from './rules/quotas.ts';
 export * from './types.ts';
 export { hasAmpleRoom, needsRoom, toDemand, toRemovalIncreases } from './usage/demand.ts';
 export { listEarlyReferences } from './usage/expansion.ts';
+export { listServedPorts } from './usage/ports.ts';
 export { listReferences } from './usage/references.ts';
 export { formatGateway } from './usage/serving.ts';
 export type { Usage } from './usage/usage.ts';

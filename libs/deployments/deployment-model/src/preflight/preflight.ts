@@ -9,20 +9,25 @@
 
 import { canonicalJson } from '@windlass/base';
 import { type NextStep } from '@windlass/diagnosis';
-import { readOwnership } from '../spec/index.ts';
+import { type DeploymentIdentity, readOwnership } from '../spec/index.ts';
 import { readRestored } from '../spec/operation-change.ts';
 import { type Finding, toComparison } from './comparison.ts';
+import { judgeCalls } from './rules/callers.ts';
 import { rules } from './rules/rules.ts';
 import {
+  type Neighbor,
   type Preflight,
   type Proposal,
   type Refusal,
   type Risk,
   risks,
   type Surroundings,
+  type Verdict,
   type Warning,
 } from './types.ts';
+import { listIncomingCalls } from './usage/callers.ts';
 import { toQuotaIncreases, toQuotaSurge } from './usage/demand.ts';
+import { listServedPorts } from './usage/ports.ts';
 
 /** A spec can have hundreds of references. */
 const warningsMax = 20;
@@ -36,6 +41,8 @@ const explanations: Readonly<Record<Risk, string>> = {
     'If this is another application, give its deployment another name. To keep a host, list it in ingress.aliases.',
   'port-swap':
     '`ingress` always uses the first item of service.ports. To keep the public port, list it first, and keep its target.',
+  'wrong-port': 'Otherwise, its requests would fail.',
+  'broken-caller': 'Change or delete the caller first, or change both in one file.',
 };
 
 /** Judges a change that applies a spec. The same inputs always give the same verdict. */
@@ -58,23 +65,39 @@ export function preflight(proposal: Proposal, surroundings: Surroundings): Prefl
 
   const findings = [...ofChange, ...ofResult];
   // Don't offer to accept a risk while that can't help.
-  const refusals = rejections.length > 0 ? rejections : refuseRisks(findings, proposal);
+  const refusals = rejections.length > 0 ? rejections : refuseRisks(findings, proposal.change);
   return { refusals, warnings: toWarnings(findings), lasting, ...quotaUse };
+}
+
+type Name = Pick<DeploymentIdentity, 'identifier' | 'namespace'>;
+type RiskyChange = Pick<Proposal['change'], 'patch' | 'acceptedRisk'> & { readonly identity: Name };
+
+/** Judges the deletion of a deployment with this spec. */
+export function judgeDeletion(
+  deletion: Name & Pick<Proposal['change'], 'spec' | 'acceptedRisk'>,
+  neighbors: readonly Neighbor[],
+): Verdict {
+  const calls = listIncomingCalls(deletion, neighbors);
+  const findings = judgeCalls(calls, listServedPorts(deletion.spec), []);
+  const refusals = refuseRisks(findings, { ...deletion, identity: deletion, patch: null });
+  return { refusals, warnings: toWarnings(findings) };
 }
 
 function isWritten({ change, state }: Proposal): boolean {
   return readOwnership(state.deployment?.metadata ?? {}).revision === change.identity.revision;
 }
 
-function refuseRisks(findings: readonly Finding[], { change }: Proposal): Refusal[] {
+function refuseRisks(findings: readonly Finding[], change: RiskyChange): Refusal[] {
   const accepted = change.acceptedRisk?.split(',') ?? [];
   if (accepted.includes('all')) return [];
 
   const found = risks.filter((risk) => findings.some((each) => each.risk === risk));
   const override = `You can accept the risk (in the API, acceptRisk=${found.join(',')}).`;
-  const refused = withoutRepeats(findings).flatMap(({ risk, ...finding }) =>
-    risk === undefined || accepted.includes(risk) ? [] : { ...finding, risk },
-  );
+  const refused = withoutRepeats(findings)
+    .flatMap(({ risk, ...finding }) =>
+      risk === undefined || accepted.includes(risk) ? [] : { ...finding, risk },
+    )
+    .slice(0, warningsMax);
   const step = suggestReturn(refused, found, change);
   return refused.map(({ field, message, risk, advice }, index) => ({
     code: 'unsafe-change',
@@ -90,7 +113,7 @@ function refuseRisks(findings: readonly Finding[], { change }: Proposal): Refusa
 function suggestReturn(
   refused: readonly Finding[],
   found: readonly Risk[],
-  { identity, patch }: Proposal['change'],
+  { identity, patch }: RiskyChange,
 ): NextStep | null {
   const restored = readRestored(patch);
   const goals = refused.flatMap(({ advice }) => advice?.returnsTo ?? []);

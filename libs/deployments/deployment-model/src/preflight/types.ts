@@ -55,6 +55,9 @@ export type IngressClasses = { readonly names: readonly string[]; readonly hasDe
 /** A Deployment that mounts a volume claim. */
 export type ClaimUser = { readonly name: string; readonly isRunning: boolean };
 
+/** Another deployment of the same namespace, with the spec that it has or is about to get. */
+export type Neighbor = { readonly identifier: string; readonly spec: DeploymentSpec };
+
 /** Those of a namespace, by the name of the claim. */
 export type ClaimUsers = ReadonlyMap<string, readonly ClaimUser[]>;
 
@@ -95,12 +98,22 @@ export type Surroundings = {
   readonly expectsIngressAddress?: boolean;
   /** The last spec that was healthy. Null if there is none. */
   readonly healthySpec?: DeploymentSpec | null;
+  /** Those that may call its Service. They are only read if that loses a port. */
+  readonly neighbors?: readonly Neighbor[];
   /** The lasting warnings that the deployment has now. */
   readonly reported?: readonly Warning[];
 };
 
 /** The kinds of harm that a user can accept. docs/reference/deployments.md explains them. */
-export const risks = ['outage', 'data-loss', 'data-swap', 'host-swap', 'port-swap'] as const;
+export const risks = [
+  'outage',
+  'data-loss',
+  'data-swap',
+  'host-swap',
+  'port-swap',
+  'wrong-port',
+  'broken-caller',
+] as const;
 export type Risk = (typeof risks)[number];
 
 /** Stored and public, so never rename one. The meanings are part of the OpenAPI document. */
@@ -120,12 +133,17 @@ export const warningCodes = {
   'claim-kept': 'A deletion has kept the `claim`, or else all claims.',
   'storage-class-missing': 'The storage class of the `claim` does not exist.',
   'target-port-unknown': 'The Service sends requests to a `port` that the pods do not declare.',
+  'service-in-use': 'The change removes a Service, or its `port`, which the `caller` uses.',
   'routes-dropped': 'The deployment no longer serves some of its addresses.',
   'routes-moved':
     'The `hosts` move `from` one port of the pods `to` another, and the old one stays.',
   'not-served':
     'No controller serves the Ingress, or the `hosts` of the HTTPRoute. `state` is `no-address`, `gateway-missing`, `no-listener`, `not-accepted`, `no-status` or `not-programmed`.',
-  'field-ignored': 'An option of `ingress`, or an annotation of the Ingress, has no effect.',
+  'field-ignored':
+    'An option of `ingress`, an annotation of the Ingress, or a pull policy has no effect.',
+  'route-pending':
+    'No Gateway has reported on the HTTPRoute yet. A wait for the rollout continues.',
+  'still-pending': 'A volume has not grown yet, or a load balancer has no address yet.',
   'variable-unexpanded':
     'A `variable` of a `container` keeps the text `$(NAME)`, because that `reference` is not defined before it.',
   'edit-undone': 'The change undoes an edit or a deletion that was made with another tool.',
@@ -148,6 +166,7 @@ type WarningParameters = {
   readonly from?: string | null;
   readonly to?: string | null;
   readonly claim?: string;
+  readonly caller?: string;
   readonly port?: string;
   readonly container?: string;
   readonly variable?: string;
@@ -179,11 +198,14 @@ export type Rejection = {
 export type Refusal =
   Rejection | (Omit<Rejection, 'code'> & { readonly code: 'unsafe-change'; readonly risk: Risk });
 
-export type Preflight = {
+export type Verdict = {
   /** The change may only be made if there are none. */
   readonly refusals: readonly Refusal[];
   /** For whoever makes the change. They include its risks, accepted or not. */
   readonly warnings: readonly Warning[];
+};
+
+export type Preflight = Verdict & {
   /** For the deployment's status: the warnings whose cause remains after the change. */
   readonly lasting: readonly Warning[];
   /** What its pods and claims use more than before, once the change is complete. */

@@ -13,6 +13,7 @@ import {
 } from '../changes/superseded.ts';
 import type { Waiting } from '../files/types.ts';
 import { getShownHealth, type Health, mayBeRepaired, type ShownHealth } from '../health/index.ts';
+import type { Warning } from '../preflight/types.ts';
 import {
   Operation,
   RequestStatus,
@@ -32,7 +33,7 @@ export const WaitOutcome = {
   Healthy: 'healthy',
   Degraded: 'degraded',
   Suspended: 'suspended',
-  /** The pods work, but an object that they or their requests need is missing or was changed. */
+  /** The pods are ready, but an object that they or their requests need is missing, changed or broken. */
   Drifted: 'drifted',
   /** The deployment has 0 replicas, so nothing shows whether the change works. */
   Unverified: 'unverified',
@@ -78,6 +79,7 @@ export type ObservedRollout = {
   readonly health: Health;
   readonly healthReason: string;
   readonly drift: readonly Drift[];
+  readonly warnings: readonly Warning[];
   readonly outsideChanges: readonly {
     readonly manager: string;
     readonly fields: readonly string[];
@@ -91,7 +93,7 @@ export type WaitVerdict = {
   readonly outcome: WaitOutcome | null;
   /** The worker's error code, if the revision has failed. */
   readonly code?: string | undefined;
-  /** Why the revision has failed, or what has superseded it. */
+  /** Why the revision has failed or isn't served, or what has superseded it. */
   readonly message?: string;
   /** What to do about its error. */
   readonly next?: readonly NextStep[] | undefined;
@@ -168,7 +170,20 @@ export function judgeRollout(facts: RolloutFacts, nowMs: number): WaitVerdict {
   if (scaling !== null) return superseded(scaling);
   const appliedAtMs = record.completedAt?.getTime() ?? 0;
   const isTooEarly = mayBeRepaired(deployment.healthReason, appliedAtMs, nowMs);
-  return { outcome: isTooEarly ? null : toOutcome(deployment), hasHealth: true };
+  const outcome = isTooEarly ? null : toOutcome(deployment);
+  const arePodsReady = outcome === WaitOutcome.Healthy || outcome === WaitOutcome.Applied;
+  return (arePodsReady ? judgeServing(deployment) : null) ?? { outcome, hasHealth: true };
+}
+
+/** Null unless the requests for ready pods fail, or may not arrive yet. */
+function judgeServing({ warnings }: ObservedRollout): WaitVerdict | null {
+  const toMessage = ({ message }: Warning) => message.replace(/\.$/, '');
+  const critical = warnings.find(({ severity }) => severity === 'critical');
+  if (critical !== undefined) return { outcome: WaitOutcome.Drifted, message: toMessage(critical) };
+  const pending = warnings.find(({ code }) => code === 'route-pending');
+  return pending === undefined
+    ? null
+    : { outcome: null, message: toMessage(pending), hasHealth: true };
 }
 
 function superseded(message: string): WaitVerdict {

@@ -19,7 +19,12 @@ export const annotationNames = {
   identifier: 'windlass.dev/identifier',
   /** The spec's `release` as JSON. Without it, a restore or a takeover would drop the release. */
   release: 'windlass.dev/release',
+  /** The default that Windlass has chosen. With another value, the field is somebody else's. */
+  minReadySeconds: 'windlass.dev/min-ready-seconds',
+  /** The last two are on the pods. */
   restartedAt: 'windlass.dev/restarted-at',
+  /** See pod-defaults.ts. */
+  defaults: 'windlass.dev/defaults',
 } as const;
 
 /** Not allowed as identifiers, because the API's routes use them (`/api/v1/deployments/requests`). */
@@ -126,7 +131,7 @@ export function ownAnnotations(identity: DeploymentIdentity): Record<string, str
  * @param managedBy the managed-by value to restore, unless another tool has already set its own
  */
 export function toUnadoptPatch(metadata: ObjectMeta, managedBy: string | null): object {
-  const { restartedAt: _restartedAt, ...marks } = annotationNames;
+  const { restartedAt: _restartedAt, defaults: _defaults, ...marks } = annotationNames;
   return {
     labels: {
       [labelNames.user]: null,

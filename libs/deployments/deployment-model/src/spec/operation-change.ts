@@ -131,6 +131,7 @@ const nonPodFields: ReadonlySet<string> = new Set([
   'disruptionBudget',
   'volumeClaims',
   'preStopSleep',
+  'defaultReadinessProbe',
   'strategy',
   'minReadySeconds',
   'progressDeadlineSeconds',

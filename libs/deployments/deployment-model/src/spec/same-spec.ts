@@ -20,6 +20,7 @@ import type { DeploymentSpec } from './types.ts';
 const implied: Readonly<Record<string, readonly unknown[]>> = {
   accessMode: ['ReadWriteOnce'],
   createServiceAccount: [false],
+  defaultReadinessProbe: [true],
   effect: [''],
   enableServiceLinks: [true],
   hostIPC: [false],
@@ -55,6 +56,8 @@ export const sameIfEmpty =
   /^(?:labels|annotations|metadata|nodeSelector|affinity|lifecycle|strategy|rollingUpdate|capabilities|requests|limits|resources|podResources|securityContext|containerSecurityContext)$/;
 
 export function isSameSpec(left: DeploymentSpec, right: DeploymentSpec): boolean {
+  // 0 is the default of Kubernetes, but it declines ours.
+  if (left.minReadySeconds !== right.minReadySeconds) return false;
   return isEquivalent({ ...specDefaults, ...left }, { ...specDefaults, ...right }, 'spec');
 }
 

@@ -22,6 +22,8 @@ export type DeploymentSpec = PodFields & {
   readonly volumeClaims?: readonly VolumeClaim[];
   /** False turns the default hook of pre-stop.ts off. */
   readonly preStopSleep?: boolean;
+  /** False turns the default probe of pod-defaults.ts off. */
+  readonly defaultReadinessProbe?: boolean;
   /** Text files in the main container, from a ConfigMap. */
   readonly files?: readonly { readonly path: string; readonly content: string }[];
   /** Whether to create the account that `serviceAccountName` names, if it is missing. */

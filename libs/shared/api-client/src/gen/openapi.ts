@@ -406,7 +406,7 @@ export interface paths {
         };
         /**
          * Get or follow the logs of a deployment
-         * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. The log of a container that has exited ends with its termination message. Each read is recorded in the audit trail. `tailLines` is 200 by default, but a run is followed from its first line. If the pod of the latest crash is gone, `previous` returns its saved lines.
+         * @description At most the last 256 KiB for each pod: X-Notice says what was cut. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. The log of a container that has exited ends with its termination message. Each read is recorded in the audit trail. `tailLines` is 200 by default, but a run is followed from its first line. If the pod of the latest crash is gone, `previous` returns its saved lines.
          *
          *     Lowest role in a team's namespace: reader.
          */
@@ -1156,7 +1156,7 @@ export interface paths {
         };
         /**
          * Get or follow the logs of a database
-         * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. The log of a container that has exited ends with its termination message. Each read is recorded in the audit trail.
+         * @description At most the last 256 KiB for each pod: X-Notice says what was cut. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. The log of a container that has exited ends with its termination message. Each read is recorded in the audit trail.
          *
          *     Lowest role in a team's namespace: reader.
          */
@@ -1823,7 +1823,7 @@ export interface components {
                 /** @description Pods that may be missing during an update (RollingUpdate). */
                 maxUnavailable?: number | string;
             };
-            /** @description Seconds that a pod must be ready before it counts as available. */
+            /** @description Seconds that a new pod must stay ready before it replaces an old one. Default: 15, unless an admin has changed that. */
             minReadySeconds?: number;
             /** @description Seconds without progress after which a rollout is Degraded. */
             progressDeadlineSeconds?: number;
@@ -1885,6 +1885,8 @@ export interface components {
             };
             /** @description With `service`, containers sleep for 5 s before they stop, unless this is false. */
             preStopSleep?: boolean;
+            /** @description With `service`, a container without a readiness probe gets one on the Service's first TCP target, unless this is false. */
+            defaultReadinessProbe?: boolean;
             /** @description PersistentVolumeClaims for `volumes`, in a team's namespace. They stay, unless you delete the deployment with its data. */
             volumeClaims?: {
                 /** @description Name of the claim in its namespace. */
@@ -2202,7 +2204,7 @@ export interface components {
                 /** @description Pods that may be missing during an update (RollingUpdate). */
                 maxUnavailable?: number | string;
             };
-            /** @description Seconds that a pod must be ready before it counts as available. */
+            /** @description Seconds that a new pod must stay ready before it replaces an old one. Default: 15, unless an admin has changed that. */
             minReadySeconds?: number;
             /** @description Seconds without progress after which a rollout is Degraded. */
             progressDeadlineSeconds?: number;
@@ -2264,6 +2266,8 @@ export interface components {
             };
             /** @description With `service`, containers sleep for 5 s before they stop, unless this is false. */
             preStopSleep?: boolean;
+            /** @description With `service`, a container without a readiness probe gets one on the Service's first TCP target, unless this is false. */
+            defaultReadinessProbe?: boolean;
             /** @description PersistentVolumeClaims for `volumes`, in a team's namespace. They stay, unless you delete the deployment with its data. */
             volumeClaims?: {
                 /** @description Name of the claim in its namespace. */
@@ -2526,7 +2530,7 @@ export interface components {
                 /** @description Pods that may be missing during an update (RollingUpdate). */
                 maxUnavailable?: number | string;
             };
-            /** @description Seconds that a pod must be ready before it counts as available. */
+            /** @description Seconds that a new pod must stay ready before it replaces an old one. Default: 15, unless an admin has changed that. */
             minReadySeconds?: number;
             /** @description Seconds without progress after which a rollout is Degraded. */
             progressDeadlineSeconds?: number;
@@ -2588,6 +2592,8 @@ export interface components {
             };
             /** @description With `service`, containers sleep for 5 s before they stop, unless this is false. */
             preStopSleep?: boolean;
+            /** @description With `service`, a container without a readiness probe gets one on the Service's first TCP target, unless this is false. */
+            defaultReadinessProbe?: boolean;
             /** @description PersistentVolumeClaims for `volumes`, in a team's namespace. They stay, unless you delete the deployment with its data. */
             volumeClaims?: {
                 /** @description Name of the claim in its namespace. */
@@ -3022,6 +3028,7 @@ export interface components {
                 minAvailable?: number | string | null;
             } | null;
             preStopSleep?: boolean | null;
+            defaultReadinessProbe?: boolean | null;
             volumeClaims?: {
                 /** @description Name of the claim in its namespace. */
                 name: string;
@@ -3292,6 +3299,8 @@ export interface components {
                 message?: string;
                 /** @description What you can do next, in the recommended order. */
                 next?: components["schemas"]["NextStep"][];
+                /** @description What the cluster has yet to deliver, such as a larger volume. */
+                pending?: string[];
                 /** @description The warnings of the revision, if it has any. */
                 warnings?: components["schemas"]["DeploymentWarning"][];
             };
@@ -3366,10 +3375,13 @@ export interface components {
              *     - `claim-kept`: A deletion has kept the `claim`, or else all claims.
              *     - `storage-class-missing`: The storage class of the `claim` does not exist.
              *     - `target-port-unknown`: The Service sends requests to a `port` that the pods do not declare.
+             *     - `service-in-use`: The change removes a Service, or its `port`, which the `caller` uses.
              *     - `routes-dropped`: The deployment no longer serves some of its addresses.
              *     - `routes-moved`: The `hosts` move `from` one port of the pods `to` another, and the old one stays.
              *     - `not-served`: No controller serves the Ingress, or the `hosts` of the HTTPRoute. `state` is `no-address`, `gateway-missing`, `no-listener`, `not-accepted`, `no-status` or `not-programmed`.
-             *     - `field-ignored`: An option of `ingress`, or an annotation of the Ingress, has no effect.
+             *     - `field-ignored`: An option of `ingress`, an annotation of the Ingress, or a pull policy has no effect.
+             *     - `route-pending`: No Gateway has reported on the HTTPRoute yet. A wait for the rollout continues.
+             *     - `still-pending`: A volume has not grown yet, or a load balancer has no address yet.
              *     - `variable-unexpanded`: A `variable` of a `container` keeps the text `$(NAME)`, because that `reference` is not defined before it.
              *     - `edit-undone`: The change undoes an edit or a deletion that was made with another tool.
              *     - `jobs-continue`: The cron jobs keep running while the deployment is stopped or paused.
@@ -3381,7 +3393,7 @@ export interface components {
              *     - `unknown`: An earlier version of Windlass has stored the warning.
              * @enum {string}
              */
-            code: "object-missing" | "pull-secret-invalid" | "object-reserved" | "certificate-invalid" | "database-missing" | "database-login-off" | "data-swapped" | "claim-recreated" | "claim-created-empty" | "claim-unmounted" | "claim-contended" | "claim-kept" | "storage-class-missing" | "target-port-unknown" | "routes-dropped" | "routes-moved" | "not-served" | "field-ignored" | "variable-unexpanded" | "edit-undone" | "jobs-continue" | "quota-too-small" | "field-differs" | "field-omitted" | "field-rejected" | "cluster-not-read" | "unknown";
+            code: "object-missing" | "pull-secret-invalid" | "object-reserved" | "certificate-invalid" | "database-missing" | "database-login-off" | "data-swapped" | "claim-recreated" | "claim-created-empty" | "claim-unmounted" | "claim-contended" | "claim-kept" | "storage-class-missing" | "target-port-unknown" | "service-in-use" | "routes-dropped" | "routes-moved" | "not-served" | "field-ignored" | "route-pending" | "still-pending" | "variable-unexpanded" | "edit-undone" | "jobs-continue" | "quota-too-small" | "field-differs" | "field-omitted" | "field-rejected" | "cluster-not-read" | "unknown";
             /** @description A path in the spec, or an object such as `Secret/shop`. */
             field: string;
             /** @description The meaning of each code names its parameters. */
@@ -3395,6 +3407,8 @@ export interface components {
                 /** @description The claim, database or port after the change. */
                 to?: string | null;
                 claim?: string;
+                /** @description The name of a deployment. */
+                caller?: string;
                 /** @description Such as `8080`, `53/UDP` or `http`. */
                 port?: string;
                 container?: string;
@@ -3913,7 +3927,7 @@ export interface components {
                  * @description Only with the code `unsafe-change`: what `acceptRisk` must list.
                  * @enum {string}
                  */
-                risk?: "outage" | "data-loss" | "data-swap" | "host-swap" | "port-swap";
+                risk?: "outage" | "data-loss" | "data-swap" | "host-swap" | "port-swap" | "wrong-port" | "broken-caller";
             }[];
             /** @description What would change in the spec. */
             changes: {
@@ -7144,7 +7158,7 @@ export interface components {
             errorCode?: string;
             /** @description Such as `No backups are scheduled`. Problems with the same text, kind and severity can be shown as one line. */
             sharedIssue?: string;
-            /** @description What is not affected, such as `3 pods are serving traffic`. */
+            /** @description What is not affected, such as `3 pods are ready`. */
             stillWorks: string | null;
             /** @description What you can do next, in the recommended order. */
             next: components["schemas"]["NextStep"][];
@@ -8199,7 +8213,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -8447,7 +8461,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -8542,7 +8556,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
+            /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. unsafe-change: The change has a risk that was not accepted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8620,7 +8634,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -8711,7 +8725,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. unsafe-change: The change has a risk that was not accepted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8983,7 +8997,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -9074,7 +9088,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. unsafe-change: The change has a risk that was not accepted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9152,7 +9166,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -9246,7 +9260,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. unsafe-change: The change has a risk that was not accepted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9793,7 +9807,7 @@ export interface operations {
                     "X-Container"?: string;
                     /** @description The total number of pods, whether read or not. */
                     "X-Pod-Count"?: string;
-                    /** @description For users: which pods were skipped, or that the lines are saved ones. */
+                    /** @description For users: which pods were skipped, which lines were cut, or that the lines are saved ones. */
                     "X-Notice"?: string;
                     /** @description Only for the saved lines of a deployment: their revision. */
                     "X-Saved-Revision"?: string;
@@ -10054,7 +10068,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -10155,7 +10169,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. unsafe-change: The change has a risk that was not accepted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -10233,7 +10247,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -10326,7 +10340,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. unsafe-change: The change has a risk that was not accepted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -10404,7 +10418,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -10497,7 +10511,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. unsafe-change: The change has a risk that was not accepted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -10575,7 +10589,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -10668,7 +10682,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. unsafe-change: The change has a risk that was not accepted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -10746,7 +10760,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -10847,7 +10861,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. unsafe-change: The change has a risk that was not accepted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -10925,7 +10939,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -11085,7 +11099,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -11178,7 +11192,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. unsafe-change: The change has a risk that was not accepted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -14376,7 +14390,7 @@ export interface operations {
                     "X-Container"?: string;
                     /** @description The total number of pods, whether read or not. */
                     "X-Pod-Count"?: string;
-                    /** @description For users: which pods were skipped, or that the lines are saved ones. */
+                    /** @description For users: which pods were skipped, which lines were cut, or that the lines are saved ones. */
                     "X-Notice"?: string;
                     /** @description Only for the saved lines of a deployment: their revision. */
                     "X-Saved-Revision"?: string;
@@ -14642,7 +14656,7 @@ export interface operations {
     applyFile: {
         parameters: {
             query?: {
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. wrong-port: the Service targets a port that the pods neither declare nor probe. broken-caller: a Service or port is removed that another deployment calls. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";

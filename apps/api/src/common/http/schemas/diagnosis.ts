@@ -200,7 +200,7 @@ const diagnosisSchema = schemaFor<Diagnosis>()(
             'Such as `No backups are scheduled`. Problems with the same text, kind and severity can be shown as one line.',
         }),
       ),
-      stillWorks: nullableText('What is not affected, such as `3 pods are serving traffic`.'),
+      stillWorks: nullableText('What is not affected, such as `3 pods are ready`.'),
       next: nextSteps,
     },
     { $id: 'Diagnosis', description: 'The state of one resource, its cause, and what to do next.' },

@@ -1,7 +1,9 @@
 /** Step 2: all rules. To add one, list it here, and add its cases to ../testing/cases.ts. */
+import { findBrokenCalls } from './callers.ts';
 import { findBadCertificates, rejectMissingCertificate } from './certificates.ts';
 import { findUndoneEdits } from './edits.ts';
 import { findDroppedRoutes, findMovedRoutes, rejectForbiddenHosts } from './hosts.ts';
+import { findIgnoredPullPolicies } from './images.ts';
 import { findContinuingJobs } from './jobs.ts';
 import { findNewUnknownTargets, recallUnknownTargets } from './ports.ts';
 import {
@@ -20,6 +22,7 @@ import {
 import {
   findBadGatewayAnnotation,
   findIgnoredOptions,
+  findPendingRoute,
   findUnservedIngress,
   findUnservedRoute,
   rejectIgnoredAnnotations,
@@ -56,7 +59,9 @@ export const rules = {
     findDatabaseSwaps,
     findDroppedRoutes,
     findMovedRoutes,
+    findBrokenCalls,
     findIgnoredOptions,
+    findIgnoredPullPolicies,
     findUndoneEdits,
     findContinuingJobs,
     findPodsWithoutRoom,
@@ -80,5 +85,5 @@ export const rules = {
     findUnexpandedVariables,
   ],
   /** Only the deployment's status shows these. */
-  reminders: [recallUnknownTargets],
+  reminders: [findPendingRoute, recallUnknownTargets],
 } as const;

@@ -100,6 +100,15 @@ export function findUnservedRoute({ after, namespace }: Comparison): Finding[] {
   }));
 }
 
+/** Until a controller reports on the route, nothing shows that it is served. */
+export function findPendingRoute(comparison: Comparison): Finding[] {
+  const { route } = comparison.after.serving;
+  if (route === null || route.parents.some(({ conditions }) => conditions.length > 0)) return [];
+  if (findUnservedRoute(comparison).length > 0) return [];
+  const message = `No Gateway has accepted the HTTPRoute ${route.name} yet.`;
+  return [{ code: 'route-pending', field: 'ingress', message }];
+}
+
 /** This is only a warning, because some controllers never publish an address. */
 export function findUnservedIngress({ after, expectsIngressAddress }: Comparison): Finding[] {
   const { ingress } = after.serving;

@@ -94,7 +94,10 @@ const target = (port: number, ...more: Fields[]): Fields =>
   Object.assign({ service: { ports: [{ port }] } }, ...more);
 const listener = [{ ...side, ...declare(80) }];
 const udp = { ports: [{ containerPort: 80, protocol: 'UDP' }] };
-const deaf = 'warning service';
+const neighbors = [
+  { identifier: 'shop', spec: { image: 'a', replicas: 1, args: ['redis://web'] } },
+];
+const deaf = 'wrong-port service';
 const ports: Case[] = [
   ['the target is declared', 'ok', {}, target(80, declare(80, 9090))],
   ['no port is known', 'ok', {}, target(80)],
@@ -115,6 +118,14 @@ const ports: Case[] = [
   ['a sidecar has the target', 'ok', {}, target(80, probe(81), { containers: listener })],
   ['only a sidecar has a port', 'ok', {}, target(81, { containers: listener })],
   ['an init container has it', deaf, {}, target(80, probe(81), { initContainers: listener })],
+  [
+    'a rollback lacks the port',
+    'warning service',
+    {},
+    target(80, declare(81)),
+    { rollback: 'healthy then' },
+  ],
+  ['a called Service is removed', 'broken-caller service', target(80), {}, { neighbors }],
 ];
 
 const serve = (host: string, more = {}) => target(80, { ingress: { host, ...more } });

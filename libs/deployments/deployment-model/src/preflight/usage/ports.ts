@@ -1,7 +1,8 @@
 /** Where the pods are known to listen, and where the Service sends its requests. */
 import { compareText } from '@windlass/base';
 import type { Container } from '@windlass/kube-model';
-import { containerName } from '../../spec/index.ts';
+import { containerName, type DeploymentSpec } from '../../spec/index.ts';
+import { isDefaultProbe } from '../../spec/pod-defaults.ts';
 import type { Version } from './version.ts';
 
 /** Such as `8080` for TCP, or `53/UDP`. */
@@ -26,6 +27,8 @@ export type Ports = {
   readonly describesMainContainer: boolean;
   /** In the order of the spec. The Ingress uses the first one. */
   readonly targets: readonly Target[];
+  /** The Service's own ports, which callers use. */
+  readonly served: readonly number[];
 };
 
 export function toPorts(version: Version): Ports {
@@ -36,14 +39,25 @@ export function toPorts(version: Version): Ports {
     known: toSortedSet(containers.flatMap(listKnown)),
     describesMainContainer: main !== undefined && listKnown(main).length > 0,
     targets: listTargets(version, containers),
+    served: listServedPorts(version.spec),
   };
 }
 
-/** An init container has finished before the first request arrives, unless it is a sidecar. */
+export function listServedPorts({ service }: DeploymentSpec): number[] {
+  return (service?.ports ?? []).map(({ port }) => port);
+}
+
+/**
+ * An init container has finished before the first request arrives, unless it is a sidecar. The
+ * default probe is left out, because it only repeats the Service's target.
+ */
 function listRunningContainers({ deployment }: Version): Container[] {
-  const { containers = [], initContainers = [] } = deployment.spec?.template.spec ?? {};
+  const template = deployment.spec?.template ?? {};
+  const { containers = [], initContainers = [] } = template.spec ?? {};
   const sidecars = initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always');
-  return [...containers, ...sidecars];
+  return [...containers, ...sidecars].map((container) =>
+    isDefaultProbe(template, container) ? { ...container, readinessProbe: {} } : container,
+  );
 }
 
 function listKnown(container: Container): Port[] {

@@ -4,6 +4,8 @@
  */
 import { compareText } from '@windlass/base';
 import { type CertificateFacts, listCertificateUses } from '../../certificates/index.ts';
+import { listOtherContainers } from '../../pod/index.ts';
+import { hasPodDefault } from '../../spec/pod-defaults.ts';
 import type { Surroundings } from '../types.ts';
 import { type Database, listDatabases } from './databases.ts';
 import { type EarlyReference, listEarlyReferences } from './expansion.ts';
@@ -28,6 +30,8 @@ export type Usage = {
   readonly mounts: readonly StoreLink[];
   readonly variables: readonly StoreLink[];
   readonly earlyReferences: readonly EarlyReference[];
+  /** The fields with a pull policy that the pods don't get. */
+  readonly ignoredPullPolicies: readonly string[];
   /** How many pods can exist at the same time, also during a rollout. */
   readonly podsAtOnce: 'none' | 'one' | 'several';
   readonly isPaused: boolean;
@@ -36,7 +40,7 @@ export type Usage = {
 };
 
 export const noUsage: Usage = {
-  ports: { declared: [], known: [], describesMainContainer: false, targets: [] },
+  ports: { declared: [], known: [], describesMainContainer: false, targets: [], served: [] },
   routes: [],
   serving: noServing,
   certificates: [],
@@ -47,6 +51,7 @@ export const noUsage: Usage = {
   mounts: [],
   variables: [],
   earlyReferences: [],
+  ignoredPullPolicies: [],
   podsAtOnce: 'none',
   isPaused: false,
   activeJobs: [],
@@ -69,6 +74,7 @@ export function toUsage(version: Version, surroundings: Surroundings): Usage {
       addDatabaseState(link, databases, surroundings),
     ),
     earlyReferences: listEarlyReferences(version.deployment, surroundings.objects),
+    ignoredPullPolicies: listIgnoredPullPolicies(version),
     podsAtOnce: countPodsAtOnce(version),
     isPaused: version.deployment.spec?.paused === true,
     activeJobs: listActiveJobs(version),
@@ -85,6 +91,20 @@ function listCertificates(
     secret: objects?.get(`Secret/${use.secretName}`),
     issuance: issuances?.get(use.secretName),
   }));
+}
+
+function listIgnoredPullPolicies({ spec, deployment }: Version): string[] {
+  if (!hasPodDefault(deployment.spec?.template ?? {}, 'imagePullPolicy')) return [];
+  const policies = [
+    ['imagePullPolicy', spec.imagePullPolicy],
+    ...listOtherContainers(spec).map(
+      ({ container, field }) => [`${field}.imagePullPolicy`, container.imagePullPolicy] as const,
+    ),
+    ...(spec.volumes ?? []).map(
+      ({ image }, index) => [`volumes[${index}].image.pullPolicy`, image?.pullPolicy] as const,
+    ),
+  ] as const;
+  return policies.flatMap(([field, policy = 'Always']) => (policy === 'Always' ? [] : field));
 }
 
 function countPodsAtOnce({ deployment }: Version): Usage['podsAtOnce'] {

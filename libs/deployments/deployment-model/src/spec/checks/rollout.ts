@@ -3,7 +3,7 @@ import type { SpecProblem } from '@windlass/base';
 import type { DeploymentSpec } from '../types.ts';
 
 /** The default of Kubernetes. */
-const progressDeadlineSecondsDefault = 600;
+export const progressDeadlineSecondsDefault = 600;
 
 export function rolloutProblems(spec: DeploymentSpec): readonly SpecProblem[] {
   return [...strategyProblems(spec), ...deadlineProblems(spec)];
