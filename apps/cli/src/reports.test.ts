@@ -32,11 +32,9 @@ describe('a database with an archive', () => {
   const warning = (text: string) => text && expect.stringMatching(`^warning: .*${text}.*\n$`);
 
   it.each([
-    ['update orders --version 17.5', ''],
-    ['update orders --version images.example.com:5000/postgres:17.5', ''],
-    ['update orders --version 18.0', 'major update.*db backup orders'],
+    ['update orders --version 18.0', ''],
     ['schedule-backups orders --backup-schedule none', 'backups off.*db backup orders'],
-  ])('only gets a warning if the archive ends: %s', async (line, text) => {
+  ])('only gets a warning if writes stay out of the archive: %s', async (line, text) => {
     const result = await run(`db ${line} --no-wait`, { orders, operations: { operation } });
     expect(result).toMatchObject({ code: 0, stderr: warning(text) });
   });
@@ -45,13 +43,25 @@ describe('a database with an archive', () => {
   it.each([
     ['it has no backup', { ...window, earliestRestoreAt: null }, true, 'nothing can be restored'],
     ['uploads fail', { ...window, isArchiving: false }, true, 'since LAST'],
-    ['it runs', window, false, 'db halt orders'],
-    ['its backups are unknown', null, false, 'db halt orders'],
+    ['it runs', window, false, ''],
+    ['its backups are unknown', null, false, ''],
     ['it is halted', window, true, ''],
   ])('is deleted with a warning of any loss if %s', async (_, backups, halted, text) => {
     const bodies = { orders: { ...orders, spec: { ...spec, halted } }, backups };
     const result = await run('db delete orders --delete-data --yes --no-wait', bodies);
     expect(result).toMatchObject({ code: 0, stderr: warning(text) });
+  });
+
+  it('is only brought back when its volumes have grown too', async () => {
+    const done = { ...operation, status: 'done', createdAt: 'T', endedAt: 'T' };
+    const recreate = { ...done, id: 'r', type: 'recreate' };
+    const grow = { ...done, id: 'g', type: 'grow' };
+    const bodies = {
+      databases: { operation: recreate },
+      operations: { items: [{ ...grow, id: 'later', createdAt: 'U' }, grow, recreate] },
+    };
+    const { stdout } = await run('db create orders --engine postgres --no-wait', bodies);
+    expect(stdout).toMatch(/^.*recreate.*\n.*grow.*\n$/);
   });
 
   it('gets the same warning if a file deletes it', async () => {

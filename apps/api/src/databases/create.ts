@@ -5,6 +5,7 @@ import {
   addStops,
   checkDatabaseVersion,
   checkNewStorage,
+  checkTwoReplicas,
   type DatabaseSpec,
   defaultSpec,
   Engine,
@@ -14,6 +15,7 @@ import {
   isSameValue,
   listUnsupportedFields,
   OperationType,
+  Operator,
   reservedNames,
   resolveVersion,
   type SpecChange,
@@ -136,6 +138,7 @@ function buildSpec(
     synchronous: usual.synchronous && (body.replicas ?? usual.replicas) >= synchronousReplicasMin,
     ...getRequestedFields(body),
     ...(body.synchronous !== undefined && { synchronousDeclined: !body.synchronous }),
+    ...(usual.synchronousByDefault && { synchronousByDefault: body.synchronous === undefined }),
     ...(needsStops && { config: addStops(body.config ?? usual.config) }),
     halted: false,
     backupsDeclined: body.backupSchedule === null,
@@ -148,7 +151,7 @@ export function getRequestedFields(body: CreateDatabaseBody): SpecChange {
 }
 
 function requireValidSpec(
-  { engine, version }: CreateDatabaseBody,
+  { engine, version, replicas }: CreateDatabaseBody,
   spec: DatabaseSpec,
   offer: EngineOffer | null,
   source: Restore | null,
@@ -160,6 +163,8 @@ function requireValidSpec(
   const change = { ...spec, version: null };
   const before = { ...spec, config: original.config, memory: original.memory };
   const problems = [...findChangeProblems(target, before, change, null)];
+  if (replicas !== undefined && target.operator === Operator.CloudNativePg)
+    problems.push(...checkTwoReplicas(spec));
   // The copy of a database that is below the minimum may have the same size.
   if (!isSameValue('storage', spec.storage, original.storage))
     problems.push(...checkNewStorage(spec));

@@ -23,9 +23,13 @@ it.each([
   expect(calls).toHaveLength(code === 0 ? 1 : 0);
 });
 
-it('rejects two values for one placeholder', async () => {
-  const result = await runWindlass('apply -f - --set TAG=1 --set TAG=2', {});
-  expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining('TAG already has') });
+it.each([
+  ['apply -f - --set TAG=1 --set TAG=2', 'TAG already has another value'],
+  ['db reconfigure orders --config a=1 --config a=2', 'Set a only once'],
+  ['db reconfigure orders --config a=1 --config none', 'Use "none" alone'],
+])('rejects %s', async (line, message) => {
+  const result = await runWindlass(line, {});
+  expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
 });
 
 it("says when a login replaces another user's", async () => {

@@ -19,9 +19,10 @@ const fields = {
   version: () => new Option('--version <version>', 'engine version; see `get engines`'),
   replicas: () => new Option('--replicas <count>', 'number of replicas').argParser(parseCount),
   synchronous: () =>
-    new Option('--synchronous [boolean]', 'commits wait for a standby; needs 3 replicas').argParser(
-      parseBoolean,
-    ),
+    new Option(
+      '--synchronous [boolean]',
+      'commits wait for a standby; the default from 3 replicas',
+    ).argParser(parseBoolean),
   cpu: () => new Option('--cpu <amount>', 'CPU per replica, such as 500m'),
   memory: () => new Option('--memory <amount>', 'memory per replica, such as 2Gi'),
   storage: () => new Option('--storage <amount>', 'size of each volume, such as 20Gi'),
@@ -55,11 +56,7 @@ const operations: Readonly<Record<Type, Operation>> = {
   ],
   resize: ['Change CPU or memory', '--cpu 2 --memory 4Gi', 'cpu', 'memory'],
   grow: ['Expand the volumes (irreversible)', '--storage 20Gi', 'storage'],
-  update: [
-    'Upgrade the engine (irreversible)\nRun `db backup` first: a major update leaves the last writes out of the archive.',
-    '--version 17.2',
-    'version',
-  ],
+  update: ['Upgrade the engine (irreversible)', '--version 17.2', 'version'],
   restart: ['Restart the pods'],
   reconfigure: ['Replace all engine parameters', '--config max_connections=200', 'config'],
   'set-extensions': [
@@ -91,9 +88,11 @@ function parseDays(text: string): number | 'none' {
 }
 
 function parseParameter(text: string, before: object | undefined): object {
+  if (text === 'none' && before !== undefined) throw new InvalidArgumentError('Use "none" alone.');
   if (text === 'none') return {};
   const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
   if (name === undefined) throw new InvalidArgumentError('Use name=value.');
+  if (Object.hasOwn(before ?? {}, name)) throw new InvalidArgumentError(`Set ${name} only once.`);
   return { ...before, [name]: value };
 }
 

@@ -1,4 +1,5 @@
 /** The responses of /api/v1/files, for the stub API in stand-in.ts. Each document is done by default. */
+import { defaultSpec } from '@windlass/database-model/defaults';
 import { healthy, type StubResponse } from './stand-in.ts';
 
 const toCommon = (index: number) => ({ index, namespace: 'shop', waitsFor: [], warnings: [] });
@@ -14,7 +15,7 @@ export function deploymentDocument(name: string, state = 'done', result: object 
 }
 
 export function databaseDocument(name: string, state = 'done', operations: object[] = []) {
-  const result = { database: { name }, operations };
+  const result = { database: { name, spec: defaultSpec }, operations };
   return { kind: 'database', name, state, changed: operations.length > 0, result };
 }
 

@@ -1,6 +1,8 @@
 import type { Schemas } from '@windlass/api-client';
+import { defaultSpec } from '@windlass/database-model/defaults';
 import { describe, expect, it } from 'vitest';
 import { assertUnique, databaseDocument, parseDocuments } from './documents.ts';
+import { describeKeptFields } from './kept-fields.ts';
 
 it.each([
   ['database: a\n---\nimage: x', 'a.yaml, document 2: the first field must be'],
@@ -122,4 +124,14 @@ items: [{<<: *a, deployment: "\${N}", args: ["\${ON}", "\${TEXT}\${HOME}"]}]`;
     const body = { config: { a: '1', save: '' }, backupSchedule: null };
     expect(read(text, 'database')).toStrictEqual(body);
   });
+});
+
+it('reads a list whose last line is commented out as empty, and names what stays', () => {
+  const text = 'database: a\nconfig:\n  # work_mem: 8MB\nextensions:\n  # - vector\ncpu:';
+  const body = parseDocuments('a.yaml', text)[0]?.body ?? {};
+  expect(body).toEqual({ config: {}, extensions: [] });
+  const spec = { ...defaultSpec, version: '17', replicas: 3, config: { work_mem: '8MB' } };
+  const database = { name: 'a', spec, verifyEveryDays: null } as unknown as Schemas['Database'];
+  expect(describeKeptFields(body, database)).toBe('replicas: 3');
+  expect(describeKeptFields({ replicas: 3 }, database)).toBe('config: work_mem');
 });

@@ -202,13 +202,15 @@ export function databaseDocument(database: Schemas['Database']): object {
   const fields = { version, replicas, cpu, memory, storage, storageClass, config, backupSchedule };
   // An adopted database may have no CPU or memory request.
   const set = Object.entries(fields).filter(([, value]) => value !== null && value !== '');
+  const hasChosenReplication =
+    (spec.synchronous && !spec.synchronousByDefault) || spec.synchronousDeclined;
   const hasDeclinedBackups = backupSchedule === null && spec.backupsDeclined;
   return {
     database: shortName(name),
     namespace,
     engine,
     ...Object.fromEntries(set),
-    ...((spec.synchronous || spec.synchronousDeclined) && { synchronous: spec.synchronous }),
+    ...(hasChosenReplication && { synchronous: spec.synchronous }),
     ...(spec.readOnlyLogin && { readOnlyLogin: true }),
     ...(spec.extensions.length > 0 && { extensions: spec.extensions }),
     ...(hasDeclinedBackups && { backupSchedule }),

@@ -78,7 +78,21 @@ function toItem(item: unknown, getValue: GetValue): Item {
   };
   const isSpec = kind === 'deployment' && isObject(item) && !(item instanceof Untyped);
   const filled = fillOthers(isSpec ? mapPlainTexts(item, fillPlain) : item, getValue);
-  return { value: toTyped(filled, definitions[kind]), unset };
+  return {
+    value: toTyped(kind === 'database' ? withEmptyLists(filled) : filled, definitions[kind]),
+    unset,
+  };
+}
+
+/** A database keeps an omitted field. But a key whose last line is commented out means that none is left. */
+function withEmptyLists(database: unknown): unknown {
+  if (!isObject(database)) return database;
+  const { config, extensions } = database;
+  return {
+    ...database,
+    ...((config === null || isNull(config)) && { config: {} }),
+    ...((extensions === null || isNull(extensions)) && { extensions: [] }),
+  };
 }
 
 function fillOthers(value: unknown, getValue: GetValue): unknown {

@@ -1,6 +1,6 @@
 import { NativeSelect, SimpleGrid, TextInput } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { defaultSpec } from '@windlass/database-model';
+import { defaultSpec, synchronousReplicasMin } from '@windlass/database-model';
 import { qualifyName, shortName } from '@windlass/team-model';
 import { useState } from 'react';
 import { Loaded, Note } from '../components/page.tsx';
@@ -40,14 +40,16 @@ function useForm(offers: Schemas['EngineList']['items']) {
   const offer = offers.find(({ engine }) => engine === typed.engine) ?? offers[0];
   const versions = offer?.versions.toReversed() ?? [];
   const version = versions.find((each) => each === typed.version) ?? versions[0];
-  const [isSynchronous, setSynchronous] = useState(false);
+  const [choice, setSynchronous] = useState<boolean | null>(null);
+  const replicas = Number(typed.replicas);
+  const isSynchronous = choice ?? replicas >= synchronousReplicasMin;
   const offersSynchronous = offer?.operator === 'cloudnative-pg';
   const fields = {
     engine: offer?.engine ?? 'postgres',
     ...(version && { version }),
     storage: typed.storage,
-    replicas: Number(typed.replicas),
-    ...(offersSynchronous && isSynchronous && { synchronous: true }),
+    replicas,
+    ...(offersSynchronous && (choice !== null || replicas === 2) && { synchronous: isSynchronous }),
   };
   const bind = (field: keyof typeof typed) => ({
     value: typed[field],

@@ -20,7 +20,7 @@ function describeBackups(list: Schemas['BackupList'], { spec }: Database): strin
   if (list.archive === null) return `${kept} They lack all writes since the last backup.`;
   if (!list.isArchiving) return `${kept} They lack the writes that were not archived.`;
   if (spec.halted) return kept;
-  return `${kept} They may lack the last five minutes of writes, unless you halt the database first.`;
+  return `${kept} Its last writes are uploaded first, if the database is healthy.`;
 }
 
 function Consequences({ of: it, isFinal }: { readonly of: Database; readonly isFinal: boolean }) {

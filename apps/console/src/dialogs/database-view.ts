@@ -8,12 +8,14 @@
 import type { Schemas } from '@windlass/api-client';
 import { canonicalJson } from '@windlass/base';
 import {
+  applyChange,
   checkChange,
   checkSynchronous,
   findDrivers,
   type SizeField,
   type SpecChange,
   sizeFormProblem,
+  wantsSynchronous,
 } from '@windlass/database-model';
 import { shortName } from '@windlass/team-model';
 import { hasStatus } from '../data/errors.ts';
@@ -47,6 +49,15 @@ export function sizeProblem(view: DatabaseView, field: SizeField, text: string):
   // The same dialog may turn it off, so `findSynchronousProblem` checks the combination.
   const planned = { ...view.planned, restoredFrom: null, synchronous: false };
   return checkChange(driver, planned, change, isGrowing ? storage : undefined)[0]?.message ?? null;
+}
+
+/** Whether the replicas are synchronous after a `scale` that doesn't choose. */
+export function predictSynchronous(
+  planned: DatabaseView['planned'],
+  change: { readonly replicas?: number },
+): boolean {
+  const spec = applyChange({ ...planned, restoredFrom: null }, change);
+  return spec.synchronous || (spec.replicas !== planned.replicas && wantsSynchronous(spec));
 }
 
 /** Why a `scale` conflicts with synchronous replication, as a sentence. Null if it doesn't. */

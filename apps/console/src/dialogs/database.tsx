@@ -17,6 +17,7 @@ import { Changes, Confirm, type FieldChange, Warning } from './confirm.tsx';
 import {
   type DatabaseView,
   findSynchronousProblem,
+  predictSynchronous,
   sendIfUnchanged,
   sizeProblem,
   toCommand,
@@ -149,12 +150,17 @@ function ScheduleNote({ of: view, cron }: { readonly of: DatabaseView; readonly 
 /** The fields of a `scale`, and the checkbox for `synchronous` if the operator supports it. */
 function useScaling(view: DatabaseView | undefined, replicas: string | undefined) {
   const [choice, setChoice] = useState<boolean | null>(null);
-  const current = view?.planned.synchronous ?? false;
-  const synchronous = choice ?? current;
-  const toggled: Readonly<Record<string, boolean>> = synchronous === current ? {} : { synchronous };
-  const change = { ...(replicas !== undefined && { replicas: Number(replicas) }), ...toggled };
+  const scaled = replicas === undefined ? {} : { replicas: Number(replicas) };
+  const usual = view !== undefined && predictSynchronous(view.planned, scaled);
+  const synchronous = choice ?? usual;
+  // For two replicas, the empty checkbox is the user's consent.
+  const isChosen = synchronous !== usual || (scaled.replicas === 2 && !synchronous);
+  const offersSynchronous = view?.database.operator === 'cloudnative-pg';
+  const toggled: Readonly<Record<string, boolean>> =
+    offersSynchronous && isChosen ? { synchronous } : {};
+  const change = { ...scaled, ...toggled };
   const problem = view === undefined ? null : findSynchronousProblem(view, change);
-  const checkbox = view?.database.operator === 'cloudnative-pg' && (
+  const checkbox = offersSynchronous && (
     <SynchronousCheckbox checked={synchronous} error={problem} onChange={setChoice} />
   );
   return { toggled, change, problem, checkbox };

@@ -10,7 +10,7 @@ export function SynchronousCheckbox(props: {
   return (
     <Checkbox
       label="Synchronous replication"
-      description={`A failover loses no acknowledged write. Needs at least ${synchronousReplicasMin} replicas.`}
+      description={`Without it, a failover can lose acknowledged writes. Needs at least ${synchronousReplicasMin} replicas.`}
       checked={props.checked}
       error={props.error}
       onChange={({ target }) => props.onChange(target.checked)}

@@ -118,6 +118,20 @@ export async function findDatabaseBySource(
   return null;
 }
 
+/** Whether an archive belongs to a database of an earlier team. Its name starts with that of the resource. */
+export async function isArchiveHidden(
+  { prisma }: Postgres,
+  namespace: string,
+  archive: string,
+): Promise<boolean> {
+  const rows = await prisma.$queryRaw<unknown[]>`
+    SELECT 1 FROM databases
+     WHERE namespace = ${namespace} AND hidden_from = 'team'
+       AND starts_with(${archive} || '-', resource_name || '-')
+     LIMIT 1`;
+  return rows.length > 0;
+}
+
 /** SQL: either form of the name in its namespace, or else the exact name anywhere. The newest. */
 export function matchName(name: string, from: string | undefined): Sql {
   const parts = splitIdentifier(name);

@@ -1,11 +1,6 @@
 /** The queries that the API uses to diagnose databases. Copies of restore tests don't count. */
 
-import {
-  backupGraceMs,
-  failureStatuses,
-  Operator,
-  synchronousReplicasMin,
-} from '@windlass/database-model';
+import { backupGraceMs, failureStatuses, Operator } from '@windlass/database-model';
 import { archivingGraceMs, type Downtime } from '@windlass/database-model/diagnosis';
 import type { Postgres } from '@windlass/postgres';
 import { sql, toInterval } from '@windlass/postgres/sql';
@@ -59,7 +54,7 @@ const mayMissBackups = sql`(d.spec ->> 'backupSchedule' IS NOT NULL AND (
               ELSE ${toInterval(backupGraceMs)} END))`;
 
 const isAsynchronousByDefault = sql`(
-  d.operator = ${Operator.CloudNativePg} AND (d.spec ->> 'replicas')::int >= ${synchronousReplicasMin}
+  d.operator = ${Operator.CloudNativePg} AND (d.spec ->> 'replicas')::int > 1
   AND NOT (d.spec @> '{"synchronous": true}' OR d.spec @> '{"synchronousDeclined": true}'))`;
 
 type Candidates = {

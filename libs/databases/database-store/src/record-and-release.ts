@@ -104,7 +104,7 @@ async function recordState(
   { database, token }: DatabaseLease,
   update: DatabaseUpdate,
 ): Promise<boolean> {
-  const { operator, status, reading, isUnadopted = false, archiveMark } = update;
+  const { operator, status, reading, isUnadopted = false, archiveMark, backedUpAt = null } = update;
   const markJson = archiveMark ? toSanitizedJson(archiveMark) : null;
   const spec = toSanitizedJson(update.spec ?? database.spec);
   const health = reading?.health ?? database.health;
@@ -133,6 +133,8 @@ async function recordState(
              restore_failed_at = CASE WHEN NOT ${spec}::jsonb @> '{"backupsDeclined": true}'
                                       THEN b.restore_failed_at END,
              archive_mark = coalesce(${markJson}::jsonb, d.archive_mark),
+             last_backup_at = greatest(b.last_backup_at, ${backedUpAt}::timestamptz,
+               nullif(${backup?.doneAt ?? null}::text, b.backup_result ->> 'doneAt')::timestamptz),
              leased_until = NULL,
              resource_name = CASE WHEN ${isUnadopted} THEN d.id::text ELSE d.resource_name END,
              version = d.version + CASE WHEN c.changed THEN 1 ELSE 0 END,

@@ -22,7 +22,8 @@ const lastDiskPercent = sql`CASE WHEN d.usage ->> 'storage' = d.spec ->> 'storag
 
 /** Preselects the databases whose usage may cause a warning. */
 export const hasHighUsage = sql`(${lastDiskPercent} >= ${diskWarningPercent}::int
-                                 OR d.usage ->> 'exhaustedAt' IS NOT NULL)`;
+                                 OR d.usage ->> 'exhaustedAt' IS NOT NULL
+                                 OR d.usage -> 'backlog' IS NOT NULL)`;
 
 /** Databases outside previews whose disk is full, or was almost full at its last reading. */
 export async function countFillingDisks({ prisma }: Postgres): Promise<number> {

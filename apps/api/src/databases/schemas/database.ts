@@ -118,6 +118,9 @@ const specSchema = Type.Object({
   version: nullableText('Null until the newest version is known from the cluster.'),
   replicas: Type.Integer(),
   synchronous: Type.Boolean(),
+  synchronousByDefault: Type.Optional(
+    Type.Boolean({ description: 'True if Windlass has chosen the value of synchronous.' }),
+  ),
   synchronousDeclined: Type.Optional(
     Type.Boolean({ description: 'True if synchronous was set to false on purpose.' }),
   ),

@@ -68,7 +68,7 @@ export const changeable = {
   synchronous: Type.Optional(
     Type.Boolean({
       description:
-        'Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. With 3 or more replicas on CloudNativePG, the status warns until you set this field.',
+        'Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. There, it is the default when you create or scale to 3 or more replicas, and 2 replicas need the value false.',
     }),
   ),
   cpu: Type.Optional(quantity('cpu', 'CPU for each replica')),

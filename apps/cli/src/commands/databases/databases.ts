@@ -107,6 +107,24 @@ export async function create(
   const accepted = await bodyOf(session.api.POST('/api/v1/databases', { body }));
   session.warn(name, accepted.warnings, 'database');
   await report(session, accepted, options);
+  if (accepted.operation.type !== 'recreate') return;
+  for (const operation of await listFollowing(session, accepted.operation))
+    await report(session, { operation }, options);
+}
+
+/** A database that is brought back gets a larger volume or a new version in further operations. */
+async function listFollowing({ api }: Session, first: Operation): Promise<Operation[]> {
+  const { items } = await bodyOf(
+    api.GET('/api/v1/databases/{id}/operations', withId(first.database)),
+  );
+  const later = items.slice(
+    0,
+    Math.max(
+      0,
+      items.findIndex(({ id }) => id === first.id),
+    ),
+  );
+  return later.filter(({ createdAt }) => createdAt === first.createdAt).toReversed();
 }
 
 /**
@@ -198,29 +216,23 @@ export async function deleteDatabase(
   return toView(await finishOperation(session, operation, options));
 }
 
-/** Neither a major update nor turning backups off uploads the last writes. */
+/** Turning backups off doesn't upload the last writes. */
 export async function warnIfArchiveEnds(
   session: Session,
   id: string,
-  { version, backupSchedule }: Pick<Schemas['StartOperation'], 'version' | 'backupSchedule'>,
+  { backupSchedule }: Pick<Schemas['StartOperation'], 'backupSchedule'>,
 ): Promise<void> {
-  if (version === undefined && backupSchedule !== null) return;
+  if (backupSchedule !== null) return;
   const database = await fetchDatabase(session, id);
   if (database?.operator !== 'cloudnative-pg' || !database.spec.backupSchedule) return;
-  // At the start of a version, or of an image's tag. In a file, it can be a number.
-  const [from, to] = [database.spec.version, version].map(
-    (each) => /(?:^|:)(\d+)[^/]*$/.exec(String(each))?.[1],
-  );
-  if (backupSchedule !== null && from === to) return;
-  const change = backupSchedule === null ? 'Turning backups off' : 'A major update';
   session.out.note(
-    `warning: ${change} leaves up to five minutes of writes out of the archive. To keep them, first run \`${commandLine(session.endpoint, 'db', 'backup', { name: database.name })}\`.`,
+    `warning: Turning backups off leaves up to five minutes of writes out of the archive. To keep them, first run \`${commandLine(session.endpoint, 'db', 'backup', { name: database.name })}\`.`,
   );
 }
 
-/** A halt archives the last writes, and a deletion doesn't. */
+/** A deletion uploads the last writes, but that needs a backup and a bucket that works. */
 export async function warnOfUnarchivedWrites(
-  { api, out, endpoint }: Session,
+  { api, out }: Session,
   database: Schemas['Database'],
 ): Promise<void> {
   const { name: id, operator, spec } = database;
@@ -233,10 +245,6 @@ export async function warnOfUnarchivedWrites(
   if (list?.earliestRestoreAt === null)
     out.note(`warning: Database ${name} has no completed backup, so nothing can be restored.`);
   else if (list?.isArchiving === false) out.note(`warning: ${describeStaleArchive(name, list)}`);
-  else if (!spec.halted)
-    out.note(
-      `warning: The backups of ${name} may lack the last five minutes of writes. To keep them, first run \`${commandLine(endpoint, 'db', 'halt', { name: id })}\`.`,
-    );
 }
 
 function describeStaleArchive(name: string, list: Schemas['BackupList']): string {

@@ -16,7 +16,14 @@ import {
   databaseBody,
   findPlaceholders,
 } from '../../text/documents.ts';
-import { type AppliedFile, isDeployment, listVersions } from '../../text/file-progress.ts';
+import {
+  type AppliedFile,
+  formatName,
+  isDatabase,
+  isDeployment,
+  listVersions,
+} from '../../text/file-progress.ts';
+import { describeKeptFields } from '../../text/kept-fields.ts';
 import { warnIfArchiveEnds } from '../databases/databases.ts';
 import { suggestRestart } from '../deployments/image.ts';
 import { type SoakOptions, soak } from '../deployments/soak.ts';
@@ -73,6 +80,7 @@ async function release(given: Session, outgoing: Outgoing, options: ApplyOptions
   const { session } = waiting;
   const accepted = await sending;
   try {
+    noteKeptFields(session, outgoing, accepted);
     if (!options.wait) return toViews(session, accepted, options);
     const followed = await followFile(session, accepted, options);
     const { file } = followed;
@@ -86,6 +94,15 @@ async function release(given: Session, outgoing: Outgoing, options: ApplyOptions
     return toViews(session, file, options);
   } finally {
     noteLeftovers(session, accepted.leftovers);
+  }
+}
+
+function noteKeptFields({ out }: Session, outgoing: Outgoing, { documents }: AppliedFile): void {
+  for (const each of documents.filter(isDatabase)) {
+    const { database, operations } = each.result;
+    if (operations.some(({ type }) => type === 'create')) continue;
+    const kept = describeKeptFields(outgoing.documents[each.index]?.body ?? {}, database);
+    if (kept !== null) out.note(`${formatName(each)} keeps what the file omits (${kept}).`);
   }
 }
 

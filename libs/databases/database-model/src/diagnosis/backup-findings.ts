@@ -1,9 +1,12 @@
 /** Findings about a database that has no backups, or can't write them. */
 
+import { formatBytes } from '@windlass/base';
 import { type Finding, formatSince, runbook } from '@windlass/diagnosis';
+import { archiveDelayMs } from '../drivers/cloudnative-pg/archive.ts';
 import type { Database } from '../operations/records.ts';
 import { operationRules } from '../operations/types/index.ts';
 import { Operator } from '../spec/index.ts';
+import { isMeasured } from '../usage/current-usage.ts';
 import { type Advice, steps } from './advice.ts';
 import { canSuggest, canSuggestBackup } from './can-suggest.ts';
 import type { DatabaseFacts } from './types.ts';
@@ -49,7 +52,24 @@ export function checkArchiving(database: Database, nowMs: number): Finding | nul
   };
 }
 
-/** The reconciler only sees a new backup in its next run, so a manual one counts too. */
+/** Uploads that are too slow never fail, but the archive lacks ever more writes. */
+export function checkUploadBacklog(database: Database, nowMs: number): Finding | null {
+  const backlog = database.usage?.backlog;
+  if (backlog === undefined || database.backupStore === null || !isMeasured(database)) return null;
+  const since = new Date(backlog.since);
+  if (nowMs - since.getTime() < archiveDelayMs) return null;
+  return {
+    severity: 'warning',
+    state: 'archiving-fails',
+    since,
+    title: 'Uploads to the backup store are falling behind',
+    summary: `The backlog has lasted for ${formatSince(since, nowMs)}. ${formatBytes(backlog.bytes)} of changes are not backed up yet`,
+    advice: "Ask an admin to check the bucket's speed, or write less at a time",
+    next: [runbook('archiving-fails')],
+  };
+}
+
+/** The reconciler may have replaced the time of a manual backup with an older reading. */
 export function findLastBackupAt({ database, operations }: DatabaseFacts): Date | null {
   const { backupsReadAt, lastBackupAt } = database;
   const manualAt = operations.find(

@@ -19,7 +19,7 @@ export function summarizeOperation(
 ): ChangeSummary {
   const { type, change, origin } = operation;
   const fields = Object.entries(change)
-    .filter(([field]) => field !== 'config' && field !== 'halted')
+    .filter(([field]) => !['config', 'halted', 'synchronousByDefault'].includes(field))
     .map(([field, value]) => {
       const after = typeof value === 'string' ? value : JSON.stringify(value);
       return { field, type: 'changed', before: null, after } as const;

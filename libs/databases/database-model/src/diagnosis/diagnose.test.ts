@@ -243,7 +243,7 @@ const cases: [name: string, diagnosis: Diagnosis, state: string][] = [
     healthy,
   ],
   ['three replicas', diagnose([], replicated()), 'warning asynchronous'],
-  ['two replicas', diagnose([], replicated({ replicas: 2 })), healthy],
+  ['two replicas', diagnose([], replicated({ replicas: 2 })), 'warning asynchronous'],
   ['three replicas on KubeDB', diagnose([], { ...replicated(), operator: 'kubedb' }), healthy],
   ['synchronous replicas', diagnose([], replicated({ synchronous: true })), healthy],
   [
@@ -397,6 +397,7 @@ const after = (...attempts: ReturnType<typeof read>[][]) => ({
   usage: toUsage(nowMs, ...attempts),
 });
 const almostFull = [read(1, { data: 8, slot: 'small' })];
+const behind = [read(1, { unarchived: 0.5 })];
 const uploadsFail = { archivingFailsSince: ago(1) };
 const filling = 'warning disk-filling';
 
@@ -412,6 +413,13 @@ const usageCases: readonly (readonly [string, Partial<Database>, string])[] = [
     filling,
   ],
   ['failing uploads', { ...after([read(1, { wal: 8, unarchived: 7 })]), ...uploadsFail }, filling],
+  ['a backlog for five minutes', { ...after(behind, behind), backupStore: 'store' }, healthy],
+  [
+    'a lasting backlog',
+    { ...after(behind, behind, behind), backupStore: 'store' },
+    'warning archiving-fails',
+  ],
+  ['a backlog that clears', { ...after(behind, [read(1)], behind), backupStore: 'store' }, healthy],
   ['much WAL for no such reason', after([read(1, { wal: 8 })]), filling],
   ['an exporter that fails', after(almostFull, [unread(1, 'down')]), filling],
   ['no worker for a day', { usage: toUsage(ago(1_440).getTime(), almostFull) }, filling],

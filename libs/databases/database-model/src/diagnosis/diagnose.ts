@@ -34,6 +34,7 @@ import {
   checkFailedBackup,
   checkFirstBackup,
   checkSchedule,
+  checkUploadBacklog,
   findLastBackupAt,
 } from './backup-findings.ts';
 import { canSuggestBackup, mayHaveLackedBackup, needsRepairFirst } from './can-suggest.ts';
@@ -67,7 +68,7 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
       ? []
       : [
           checkBackupStore(database),
-          checkArchiving(database, nowMs),
+          checkArchiving(database, nowMs) ?? checkUploadBacklog(database, nowMs),
           checkRestore(context),
           ...listFailedOperations(context),
           checkFailedBackup(context) ?? checkBackups(context) ?? checkFirstBackup(context),

@@ -1,6 +1,6 @@
-/** Synchronous replication has a price, so it isn't the default. Instead, the owner must choose. */
+/** For replicas that are asynchronous although their owner hasn't chosen that, such as older or adopted ones. */
 import { type Finding, runbook } from '@windlass/diagnosis';
-import { listUnsafeParameters, synchronousReplicasMin } from '../spec/synchronous.ts';
+import { synchronousReplicasMin, wantsSynchronous } from '../spec/synchronous.ts';
 import { Operator } from '../spec/types.ts';
 import type { DatabaseFacts } from './types.ts';
 
@@ -13,13 +13,13 @@ const decline = {
 
 export function checkReplication({ database, operations }: DatabaseFacts): Finding | null {
   const { operator, spec } = database;
-  const hasChoice = operator === Operator.CloudNativePg && spec.replicas >= synchronousReplicasMin;
+  const hasChoice = operator === Operator.CloudNativePg && spec.replicas > 1;
   const hasChosen = spec.synchronous || spec.synchronousDeclined === true;
   const isChoosing = operations.some(
     ({ change, isSettled }) => !isSettled && change.synchronous !== undefined,
   );
   if (!hasChoice || hasChosen || isChoosing) return null;
-  const canTurnOn = listUnsafeParameters(spec.config).length === 0;
+  const canTurnOn = wantsSynchronous(spec);
   const title = 'A failover can lose acknowledged writes';
   return {
     severity: 'warning',
@@ -28,7 +28,10 @@ export function checkReplication({ database, operations }: DatabaseFacts): Findi
     title,
     sharedIssue: title,
     summary: 'Its replication is asynchronous, because synchronous is not set',
-    advice: 'Set synchronous to true, which makes each commit wait for a standby, or to false.',
+    advice:
+      spec.replicas < synchronousReplicasMin
+        ? `Scale it to ${synchronousReplicasMin} replicas, which can be synchronous, or set synchronous to false.`
+        : 'Set synchronous to true, which makes each commit wait for a standby, or to false.',
     next: [...(canTurnOn ? [turnOn] : []), decline, runbook('database-unhealthy')],
   };
 }

@@ -2,9 +2,9 @@
 
 import { canonicalJson, type SpecProblem } from '@windlass/base';
 import { nextRun } from '@windlass/kube-model';
-import { isLarger, type SpecChange } from '../spec/operations.ts';
+import { applyChange, isLarger, type SpecChange } from '../spec/operations.ts';
 import { checkLoginVersion } from '../spec/read-only-login.ts';
-import { checkSynchronous } from '../spec/synchronous.ts';
+import { checkSynchronous, checkTwoReplicas } from '../spec/synchronous.ts';
 import { type DatabaseSpec, defaultSpec, Operator } from '../spec/types.ts';
 import { checkArchiveTimeout } from './cloudnative-pg/archive.ts';
 import type { Driver } from './driver.ts';
@@ -35,6 +35,9 @@ export function checkChange(
     problems.push({ field, message: 'must be left out: only CloudNativePG supports it' });
   }
   if (!unsupported.includes('synchronous')) problems.push(...checkSynchronous(spec, change));
+  const isScaled = (change.replicas ?? spec.replicas) !== spec.replicas;
+  if (isScaled && !driver.unsupportedFields.includes('synchronous'))
+    problems.push(...checkTwoReplicas(applyChange(spec, change)));
   if (!unsupported.includes('readOnlyLogin')) problems.push(...checkLogin(spec, change));
   // The start doesn't matter: a schedule that runs once also repeats.
   const run =

@@ -28,6 +28,8 @@ export type Driver = {
   readonly choosesVersion: boolean;
   /** The changes that keep the volumes when the resource is deleted. Null: the volumes are always deleted. */
   readonly keepData: ((resource: ClusterObject) => readonly PatchOperation[]) | null;
+  /** Null if the operator has no archive of single writes. */
+  readonly readLastWrites: ((input: ChangeInput, resource: ClusterObject) => LastWrites) | null;
   /** Parameters that only the operator may set. With other values, the database could be unreachable. */
   readonly ownParameters: readonly string[];
   /** Fields of the spec that must keep their defaults, because the operator lacks the feature. */
@@ -145,6 +147,14 @@ export type RequestDriver = {
 };
 
 /** How to change the resource itself, and how to check that the operator has applied the change. */
+/**
+ * Whether the archive has the last writes. `complete` includes a database without an archive.
+ * `incomplete`: they can't be uploaded, or the wait has ended.
+ */
+export type LastWrites =
+  | { readonly state: 'complete' | 'uploading' | 'incomplete' }
+  | { readonly state: 'due'; readonly operations: readonly PatchOperation[] };
+
 export type ChangeDriver = {
   /** The writes that come before the patch of the resource. Usually none. */
   readonly prepare: (

@@ -84,6 +84,7 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
     catalogue: { ...versions, namespaced: false },
     choosesVersion: false,
     // With any other policy, KubeDB deletes the volumes too. The policy may have been edited.
+    readLastWrites: null,
     keepData: ({ spec }) =>
       field(spec, 'deletionPolicy') === keepingPolicy
         ? []

@@ -23,6 +23,7 @@ import {
   type SpecChange,
 } from '../spec/index.ts';
 import { type Operation, planSpec } from '../spec/operations.ts';
+import { endDefaultSynchronous } from '../spec/synchronous.ts';
 import { hasStarted } from './queue.ts';
 import { getOperationType, operationRules } from './types/index.ts';
 
@@ -157,6 +158,8 @@ function diffSpec(
     if (requested[field] === false && field === 'synchronous') {
       return spec.synchronous || !(spec.synchronousDeclined || spec.halted);
     }
+    // The first true makes the default the user's choice, which then blocks scaling down.
+    if (field === 'synchronous' && spec.synchronousByDefault) return true;
     return field === 'cpu' || field === 'memory' || field === 'storage'
       ? !isSameValue(field, requested[field], spec[field])
       : canonicalJson(requested[field]) !== canonicalJson(spec[field]);
@@ -241,7 +244,7 @@ const orderForLessMemory = [
 function chooseOrder(spec: DatabaseSpec, change: SpecChange): readonly OperationType[] {
   const hasLessMemory = isLarger(spec.memory, change.memory ?? spec.memory);
   const order: readonly OperationType[] = hasLessMemory ? orderForLessMemory : defaultOrder;
-  if (change.synchronous !== false) return order;
+  if (endDefaultSynchronous(spec, change).synchronous !== false) return order;
   // The new parameters may only be allowed once it is off.
   const others: readonly OperationType[] = order.filter((type) => type !== Scale);
   return others.toSpliced(others.indexOf(Reconfigure), 0, Scale);

@@ -12,7 +12,7 @@ import {
 import type { DatabaseUpdate, Plan, Write } from './plan.ts';
 import { planCheck } from './plan-check.ts';
 
-const now = new Date('2027-01-04T12:00:00Z');
+export const now = new Date('2027-01-04T12:00:00Z');
 export const spec: DatabaseSpec = { ...defaultSpec, version: '17.2' };
 export const metadata = {
   name: 'orders-x7k2p',
@@ -75,6 +75,8 @@ type Checked = DatabaseUpdate & {
 type Options = Partial<CheckInput> & {
   /** The reads that fail, such as `list pods`. */
   readonly failures?: Readonly<Record<string, Failure['kind']>>;
+  /** That of each dry run. */
+  readonly rejection?: string;
   /** Of the operation that the resource's annotation names. */
   readonly markedStatus?: string;
 };
@@ -115,9 +117,10 @@ export function check(
 function makePlan(
   input: CheckInput,
   objects: Objects,
-  { failures, markedStatus = 'done' }: Options,
+  { failures, markedStatus = 'done', rejection }: Options,
 ) {
   function toResult(read: Read) {
+    if (read.verb === 'dry-run') return ok(rejection ?? null);
     const kind = failures?.[describeRead(read)];
     return kind === undefined
       ? ok(answer(read, objects, markedStatus))
@@ -132,7 +135,11 @@ function makePlan(
   }
 }
 
-function answer(read: Read, objects: Objects, markedStatus: string): unknown {
+function answer(
+  read: Exclude<Read, { verb: 'dry-run' }>,
+  objects: Objects,
+  markedStatus: string,
+): unknown {
   switch (read.verb) {
     case 'get':
       return objects[read.kind.plural]?.[0] ?? null;
@@ -149,8 +156,6 @@ function answer(read: Read, objects: Objects, markedStatus: string): unknown {
       return false;
     case 'get-operation':
       return { databaseId: '1', status: markedStatus, isSettled: true };
-    case 'dry-run':
-      return null;
     case 'list-recorded':
       return [];
     default:

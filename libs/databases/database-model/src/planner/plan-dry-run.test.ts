@@ -97,7 +97,7 @@ describe('the quota', () => {
     [{ memory: '2Gi' }, { ...toQuota('7Gi'), open: { replicas: 9 } }, undefined],
     // The first operation makes room for the second one.
     [{ replicas: 6, memory: '512Mi' }, toQuota('3Gi'), undefined],
-    [{ replicas: 2, memory: '512Mi' }, toQuota('1Mi'), undefined],
+    [{ replicas: 2, synchronous: false, memory: '512Mi' }, toQuota('1Mi'), undefined],
     [{ config: { work_mem: '8MB' } }, toQuota('1Mi'), undefined],
   ])('for %j and %j rejects: %s', (change, options, operation) => {
     const expected = operation === undefined ? null : { code: 'quota-exceeded', operation };
@@ -144,7 +144,7 @@ describe('the quota', () => {
   });
 
   it('has the net change of the whole request', () => {
-    expect(dryRun({ replicas: 2, storage: '20Gi' }).quotaChange).toMatchObject({
+    expect(dryRun({ replicas: 2, synchronous: false, storage: '20Gi' }).quotaChange).toMatchObject({
       'requests.memory': -gibibyte,
       'requests.storage': 10n * gibibyte,
     });

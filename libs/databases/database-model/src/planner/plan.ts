@@ -70,6 +70,8 @@ export type DatabaseUpdate = {
   readonly isCorrected?: boolean;
   /** If left out, the saved one is kept. */
   readonly archiveMark?: ArchiveMark;
+  /** A backup has just succeeded. */
+  readonly backedUpAt?: Date;
   /** The resource continues without Windlass. */
   readonly isUnadopted?: boolean;
 };

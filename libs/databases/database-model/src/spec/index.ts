@@ -70,5 +70,10 @@ export {
   type SizeField,
   sizeFormProblem,
 } from './sizes.ts';
-export { checkSynchronous, synchronousReplicasMin } from './synchronous.ts';
+export {
+  checkSynchronous,
+  checkTwoReplicas,
+  synchronousReplicasMin,
+  wantsSynchronous,
+} from './synchronous.ts';
 export * from './types.ts';

@@ -1,5 +1,6 @@
 /** The operations on a database, and the changes that they make. operations/types has their rules. */
 import { parseQuantityNanos } from '@windlass/kube-model';
+import { endDefaultSynchronous } from './synchronous.ts';
 import { type ComparedField, comparedFields, type DatabaseSpec } from './types.ts';
 
 export const OperationType = {
@@ -54,13 +55,16 @@ export type SpecChange = Partial<DatabaseSpec>;
 export type Operation = { readonly type: OperationType; readonly change: SpecChange };
 
 /** The spec after a change. An explicit `backupSchedule: null` or `synchronous: false` declines that feature. */
-export function applyChange(spec: DatabaseSpec, change: SpecChange): DatabaseSpec {
-  const { backupSchedule, synchronous } = change;
+export function applyChange(spec: DatabaseSpec, requested: SpecChange): DatabaseSpec {
+  const change = endDefaultSynchronous(spec, requested);
+  const { backupSchedule, synchronous, synchronousByDefault: isDefault = false } = change;
   return {
     ...spec,
     ...change,
     ...(backupSchedule !== undefined && { backupsDeclined: backupSchedule === null }),
-    ...(synchronous !== undefined && { synchronousDeclined: !synchronous }),
+    ...(synchronous !== undefined && { synchronousDeclined: !synchronous && !isDefault }),
+    ...(synchronous !== undefined &&
+      spec.synchronousByDefault && { synchronousByDefault: isDefault }),
   };
 }
 
@@ -74,7 +78,7 @@ export function planSpec(
 
 /** Whether the resource has all values of a change. False if one of them can't be read from it. */
 export function isAppliedTo(change: SpecChange, found: Pick<DatabaseSpec, ComparedField>): boolean {
-  const entries = Object.entries(change);
+  const entries = Object.entries(change).filter(([field]) => field !== 'synchronousByDefault');
   return (
     entries.length > 0 &&
     entries.every(

@@ -1,4 +1,4 @@
-/** What `synchronous: true` needs from the rest of the spec. See docs/reference/databases.md. */
+/** When `synchronous` is the default, and what it needs from the rest of the spec. See docs/reference/databases.md. */
 import type { SpecProblem } from '@windlass/base';
 import type { SpecChange } from './operations.ts';
 import type { DatabaseSpec } from './types.ts';
@@ -26,9 +26,31 @@ function isUnsafe([name, value]: readonly [string, unknown]): boolean {
   return allowed !== undefined && !allowed.includes(String(value).toLowerCase());
 }
 
+/** Whether it should be turned on when the replicas are created or scaled. */
+export function wantsSynchronous(spec: DatabaseSpec): boolean {
+  const hasChosen = spec.synchronous || spec.synchronousDeclined === true;
+  const isPossible =
+    spec.replicas >= synchronousReplicasMin && listUnsafeParameters(spec.config).length === 0;
+  return isPossible && !hasChosen;
+}
+
+/** A value that Windlass has chosen never blocks scaling down. Returns the same change if it doesn't apply. */
+export function endDefaultSynchronous(spec: DatabaseSpec, change: SpecChange): SpecChange {
+  const isDefault = spec.synchronous && spec.synchronousByDefault && !('synchronous' in change);
+  const ends = isDefault && (change.replicas ?? synchronousReplicasMin) < synchronousReplicasMin;
+  return ends ? { ...change, synchronous: false, synchronousByDefault: true } : change;
+}
+
+/** Two replicas fail over, but can't be synchronous. So the user must accept that writes can be lost. */
+export function checkTwoReplicas(spec: DatabaseSpec): readonly SpecProblem[] {
+  if (spec.replicas !== 2 || spec.synchronous || spec.synchronousDeclined) return [];
+  const message = `must be set to false for 2 replicas, because their failover can lose acknowledged writes. With ${synchronousReplicasMin} replicas, it loses none`;
+  return [{ field: 'synchronous', message }];
+}
+
 /** Only checks the rules that the change affects, because an adopted database may have two replicas. */
 export function checkSynchronous(spec: DatabaseSpec, change: SpecChange): readonly SpecProblem[] {
-  const { synchronous, replicas, config } = { ...spec, ...change };
+  const { synchronous, replicas, config } = { ...spec, ...endDefaultSynchronous(spec, change) };
   if (!synchronous) return [];
   const affects = (field: keyof SpecChange) => field in change || 'synchronous' in change;
   const problems: SpecProblem[] = [];

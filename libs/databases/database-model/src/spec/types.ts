@@ -18,6 +18,8 @@ export type DatabaseSpec = {
   readonly synchronous: boolean;
   /** The user has set `synchronous` to false, so there is no warning. Missing counts as false. */
   readonly synchronousDeclined?: boolean;
+  /** Windlass has chosen the value of `synchronous`. Missing counts as false. */
+  readonly synchronousByDefault?: boolean;
   /** Kubernetes quantities, for each replica. */
   readonly cpu: string;
   readonly memory: string;
@@ -162,7 +164,12 @@ export type Reading = {
 };
 
 /** How the latest backup ended. The message is the operator's. */
-export type BackupResult = { readonly status: 'done' | 'failed'; readonly message: string };
+export type BackupResult = {
+  readonly status: 'done' | 'failed';
+  readonly message: string;
+  /** When it has succeeded, in RFC 3339, if that is known. */
+  readonly doneAt?: string;
+};
 
 /** The state of a request to the operator. */
 export const RequestPhase = {

@@ -49,6 +49,8 @@ export type DatabaseUsage = {
   readonly activity: Activity | null;
   /** When the primary last had no free connection. Null if it has been read since. */
   readonly exhaustedAt: string | null;
+  /** Set while several WAL files of the primary have waited for their upload in each reading. */
+  readonly backlog?: { readonly since: string; readonly bytes: number };
   /** What the last attempt couldn't read, as a sentence without a full stop. */
   readonly problem: string | null;
 };

@@ -37,8 +37,26 @@ export function updateUsage(
     ...attempt,
     disk: fullest,
     ...updateActivity(previous, primary, checkedAt),
+    ...updateBacklog(previous, primary, checkedAt),
     problem: describeProblem(readings),
   };
+}
+
+/** One WAL file of the usual size. On a busy database, that one is always being uploaded. */
+const backlogBytesMin = 16 * 2 ** 20;
+
+function updateBacklog(
+  previous: DatabaseUsage | null,
+  primary: InstanceMetrics | undefined,
+  readAt: string,
+): Pick<DatabaseUsage, 'backlog'> {
+  const bytes = primary?.outcome === 'read' ? primary.sizes?.unarchivedBytes : undefined;
+  const earlier = previous?.backlog;
+  if (bytes === undefined) return earlier ? { backlog: earlier } : {};
+  // The estimate includes a share of the small files beside the WAL.
+  return bytes > 1.5 * backlogBytesMin
+    ? { backlog: { since: earlier?.since ?? readAt, bytes } }
+    : {};
 }
 
 function toDisk(

@@ -53,13 +53,6 @@ describe('an archive', () => {
     const [removal] = getPatch('schedule-backups', { backupSchedule: null }, cluster(on));
     expect(removal).toEqual({ op: 'add', path: '/spec/plugins', value: [] });
   });
-
-  it('changes in the same patch as the major version', () => {
-    const update = (version: string, spec = on) => getPatch('update', { version }, cluster(spec));
-    const path = '/spec/plugins/0/parameters/serverName';
-    expect(update('18-standard')[1]).toEqual({ op: 'add', path, value: 'orders-x7k2p-pg18' });
-    expect([update('17-other').length, update('18-standard', off).length]).toEqual([1, 1]);
-  });
 });
 
 it('turns backups on when all pods have the sidecar, and gives up without the plugin', () => {

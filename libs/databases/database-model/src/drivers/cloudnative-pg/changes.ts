@@ -34,6 +34,7 @@ import {
   toArchivingPatch,
   toUpdatePatch,
 } from './backups.ts';
+import { readLastWrites, resumption, wasStoppedForUpload } from './last-writes.ts';
 import { cloudNativePgLogin, readLoginProgress } from './login.ts';
 import { findSecret, listClaims, listInstances, removeSurplusJoins } from './objects.ts';
 import {
@@ -93,7 +94,7 @@ const handlers: Record<OperationType, Handler> = {
     make: ({ spec, change }) => patch('/spec/storage/size', change.storage ?? spec.storage),
     runsWith: hasCapacity,
   },
-  update: { make: toUpdate, runsWith: runsImage },
+  update: { make: toUpdate, readProgress: readUploadProgress, runsWith: runsImage },
   restart: {
     make: ({ acceptedAt }, resource) => annotate(resource, restartName, acceptedAt.toISOString()),
     isWritten: (input, { resource }) => isRestarted(input, resource),
@@ -234,10 +235,20 @@ function hasCapacity({ change }: ChangeInput, { volumeClaims }: LiveState): bool
   return capacities.every((capacity) => !isLarger(change.storage ?? '0', capacity));
 }
 
-function toUpdate({ spec, change }: ChangeInput, resource: ClusterObject): Change {
-  const { version } = { ...spec, ...change };
+/** A major update starts a new archive, so the old one gets its last writes first. */
+function toUpdate(input: ChangeInput, resource: ClusterObject): Change {
+  const { version } = { ...input.spec, ...input.change };
   const archive = toUpdatePatch(resource, version ?? '');
-  return { operations: [...imageOperations(resource, version), ...archive] };
+  const operations = [...imageOperations(resource, version), ...archive];
+  if (wasStoppedForUpload(resource)) return { operations: [...operations, ...resumption] };
+  const upload = readLastWrites(input, resource);
+  if (archive.length === 0 || upload.state !== 'due') return { operations };
+  return { operations: upload.operations, deferred: [...operations, ...resumption] };
+}
+
+function readUploadProgress(input: ChangeInput, { resource }: LiveState): ChangeProgress | null {
+  if (!wasStoppedForUpload(resource)) return null;
+  return readLastWrites(input, resource).state === 'uploading' ? 'written' : 'next-write-due';
 }
 
 /**

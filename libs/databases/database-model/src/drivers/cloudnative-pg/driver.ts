@@ -14,6 +14,7 @@ import { cloudNativePgAdoption } from './adoption.ts';
 import { cloudNativePgBackups, cloudNativePgKinds } from './backups.ts';
 import { cloudNativePgChanges, markerName } from './changes.ts';
 import { cloudNativePgExtensions } from './extensions.ts';
+import { readLastWrites } from './last-writes.ts';
 import { cloudNativePgLogin } from './login.ts';
 import { clusterLabel, instanceSelector, toSelectors } from './objects.ts';
 import { container, listOffers, readCluster, toResource } from './resource.ts';
@@ -30,6 +31,7 @@ export const cloudNativePgDriver: Driver = {
   catalogue: catalogues,
   choosesVersion: true,
   keepData: null,
+  readLastWrites,
   ownParameters: [...postgresOwnParameters, markerName],
   unsupportedFields: [],
   namespaceFields: ['serviceAccountName', 'affinity', 'inheritedMetadata'],

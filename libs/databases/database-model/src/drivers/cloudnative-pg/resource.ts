@@ -139,7 +139,9 @@ export function readCluster(object: ClusterObject): Reading {
 function readBackupResult({ status }: ClusterObject): Pick<Reading, 'backupResult'> {
   const condition = findCondition(status, 'LastBackupSucceeded');
   const message = asString(field(condition, 'message'));
-  if (field(condition, 'status') === 'True') return { backupResult: { status: 'done', message } };
+  const doneAt = new Date(asString(field(condition, 'lastTransitionTime'))).toJSON();
+  if (field(condition, 'status') === 'True')
+    return { backupResult: { status: 'done', message, ...(doneAt && { doneAt }) } };
   const hasFailed = field(condition, 'reason') === 'LastBackupFailed';
   return hasFailed ? { backupResult: { status: 'failed', message } } : {};
 }

@@ -132,9 +132,14 @@ export function awaitsQuorum(input: ChangeInput, { resource, quorum }: LiveState
   return !isCurrent || listField(quorum?.status, 'standbyNames').length === 0;
 }
 
+/** Whether a write was rejected because the operator is older than 1.28. */
+export function lacksSynchronous(message: string): boolean {
+  return /unknown field \W*spec\.postgresql\.synchronous/.test(message);
+}
+
 /** The reason for the user. Writes use strict validation, so Kubernetes never drops an unknown field. */
 export function describeRejectedWrite(message: string): string {
-  if (/unknown field \W*spec\.postgresql\.synchronous/.test(message))
+  if (lacksSynchronous(message))
     return 'The field synchronous needs CloudNativePG 1.28 or later. Ask an admin to update the operator.';
   if (/unknown field \W*spec\.serviceAccountName/.test(message))
     return "The account for this namespace's databases needs CloudNativePG 1.29 or later. Ask an admin to update the operator.";

@@ -5,10 +5,12 @@
  */
 import { isManaged } from '@windlass/kube-model';
 import { attempt } from '../../cluster/snapshot.ts';
+import { toJsonPatch } from '../../cluster/writes.ts';
+import { describeRejectedWrite } from '../../drivers/cloudnative-pg/scaling.ts';
 import type { BackupRequirement } from '../../drivers/driver.ts';
 import { checkSynchronous, isCreation } from '../../spec/index.ts';
 import type { OperationCode, Problem } from '../operation-codes.ts';
-import type { OperationContext } from './context.ts';
+import { type OperationContext, toChangeInput } from './context.ts';
 import { hasVolumes, wasSubmitted } from './observe.ts';
 
 /** Returns null if the write may happen. `suggestAfter` has the next steps for each code. */
@@ -57,6 +59,17 @@ export function checkCombination({ operation, spec }: OperationContext): Problem
   if (problem === undefined) return null;
   const reason = `It needs an earlier operation that has not taken effect: ${problem.field} ${problem.message}.`;
   return { code: 'precondition-failed', reason };
+}
+
+/** If the driver defers a part of the change, that part must not fail after the first one was written. */
+export function checkDeferred(context: OperationContext): Problem | null {
+  const { cluster, driver, operation, resource } = context;
+  if (resource === null || driver.getMethod(operation.type) !== 'change') return null;
+  const { operations, deferred } = driver.changes.make(toChangeInput(context), resource);
+  if (deferred === undefined) return null;
+  const [whole] = toJsonPatch(driver.resource, resource, [...operations, ...deferred]);
+  const rejection = whole === undefined ? null : failIfDenied(() => cluster.findRejection(whole));
+  return rejection === null ? null : toWriteProblem(context, describeRejectedWrite(rejection));
 }
 
 /** Without the volumes, the operator would create new ones, and the database would be empty. */

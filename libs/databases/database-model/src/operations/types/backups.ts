@@ -20,6 +20,7 @@ const backup: OperationRules = {
     onFullDisk: 'continue',
     dependsOn: [creation, resumption, firstSchedule],
   },
+  steps: { ...usual.steps, record: ({ now }, isDone) => (isDone ? { backedUpAt: now } : {}) },
 };
 
 const scheduleBackups: OperationRules = {

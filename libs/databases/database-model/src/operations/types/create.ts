@@ -15,6 +15,7 @@ import { checkLogin, listRotatedLogin, planLogin } from '../steps/login.ts';
 import { checkDefaults, readDefaults } from '../steps/namespace-defaults.ts';
 import { observeProgress, type Progress } from '../steps/observe.ts';
 import { checkQuotas } from '../steps/quotas.ts';
+import { addSynchronousSpec } from '../steps/replication.ts';
 import { checkRestoreTarget, followRestore, hasAbandonedRestore } from '../steps/restore.ts';
 import { planBackupObjects } from '../steps/submit.ts';
 import { checkOffered, completeVersion, withVersion } from '../steps/version.ts';
@@ -49,7 +50,7 @@ const create: OperationRules = {
   },
   steps: {
     ...usual.steps,
-    complete: (context) => addDefaultSchedule(addVersion(context)),
+    complete: (context) => addDefaultSchedule(addSynchronousSpec(addVersion(context))),
     observe: observeCreation,
     revise: followRestore,
     submit: (context) =>
@@ -84,6 +85,7 @@ const recreate: OperationRules = {
   },
   steps: {
     ...usual.steps,
+    complete: (context) => ok(addSynchronousSpec(context)),
     submit: (context) => {
       // It has its data already, and must not wait for a restore.
       const spec = { ...context.spec, restoredFrom: null };

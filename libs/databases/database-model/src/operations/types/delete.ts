@@ -1,14 +1,14 @@
 /** Deletes a database's resource. Its volumes and credentials are only deleted on request. */
 
 import { listIfServed } from '../../cluster/snapshot.ts';
-import { toDeletion } from '../../cluster/writes.ts';
+import { type ClusterWrite, toDeletion, toJsonPatch } from '../../cluster/writes.ts';
 import { type Advice, advise, steps, toAdvice } from '../../diagnosis/advice.ts';
 import { canKeepData } from '../../drivers/registry.ts';
 import type { Problem } from '../operation-codes.ts';
 import type { Database } from '../records.ts';
 import { type Action, type Completion, toProgressing } from '../steps/action.ts';
 import { describeKeptBackups } from '../steps/backups.ts';
-import type { OperationContext } from '../steps/context.ts';
+import { type OperationContext, toChangeInput } from '../steps/context.ts';
 import { findData, hasVolumes } from '../steps/observe.ts';
 import { planResourceDeletion } from '../steps/submit.ts';
 import { backupBeforeDataLoss } from './dependencies.ts';
@@ -32,7 +32,7 @@ export const deletion: OperationRules = {
     onFullDisk: 'hold',
     dependsOn: [backupBeforeDataLoss],
   },
-  steps: { ...usual.steps, submit, finish, record },
+  steps: { ...usual.steps, submit, wait: (context) => proceed(context, []), finish, record },
 };
 
 function whenProtected(database: Database): Advice | null {
@@ -63,21 +63,45 @@ function checkDataIsKept({ driver, operation }: OperationContext): Problem | nul
 
 const howToRemove = 'To remove the database permanently, delete it with its data.';
 
+const uploading = 'Its last writes are being uploaded to the archive.';
+const notUploaded = 'Its last writes could not be uploaded, so its backups may lack them.';
+
 /** The data comes last, because the operator would replace it while the resource exists. */
 function submit(context: OperationContext): Action {
   const { driver, operation, resource } = context;
   const keepsData = !operation.removesData;
-  if (resource !== null)
-    return toProgressing(planResourceDeletion(driver, resource, { keepsData }));
-  const data = keepsData ? [] : findData(context);
-  return toProgressing(data.map(({ kind, object }) => toDeletion(kind, object)));
+  if (resource === null) {
+    const data = keepsData ? [] : findData(context);
+    return proceed(
+      context,
+      data.map(({ kind, object }) => toDeletion(kind, object)),
+    );
+  }
+  const lastWrites = driver.readLastWrites?.(toChangeInput(context), resource);
+  if (lastWrites?.state === 'due')
+    return withReason(toJsonPatch(driver.resource, resource, lastWrites.operations), uploading);
+  if (lastWrites?.state === 'uploading') return withReason([], uploading);
+  const writes = planResourceDeletion(driver, resource, { keepsData });
+  return lastWrites?.state === 'incomplete'
+    ? withReason(writes, notUploaded)
+    : toProgressing(writes);
+}
+
+/** Once the resource is gone, only the operation's reason shows that writes are missing. */
+function proceed({ operation }: OperationContext, writes: readonly ClusterWrite[]): Action {
+  return operation.reason === notUploaded ? withReason(writes, notUploaded) : toProgressing(writes);
+}
+
+function withReason(writes: readonly ClusterWrite[], reason: string): Action {
+  return { writes, outcome: { kind: 'progressing', reason } };
 }
 
 function finish(context: OperationContext): Completion {
   const { kind, backupSelector } = context.driver.backups;
   const labelSelector = backupSelector(context.database.resourceName);
   const listBackups = () => listIfServed(context.cluster, kind, labelSelector);
-  return { writes: [], reason: describeKeptBackups(context, listBackups) };
+  const loss = context.operation.reason === notUploaded ? notUploaded : '';
+  return { writes: [], reason: `${describeKeptBackups(context, listBackups)} ${loss}`.trim() };
 }
 
 function record(context: OperationContext, hasTakenEffect: boolean): RowChange {

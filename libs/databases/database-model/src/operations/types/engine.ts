@@ -3,6 +3,7 @@
 import { ok, type Result } from '@windlass/base';
 import { isManaged } from '@windlass/kube-model';
 import type { Problem } from '../operation-codes.ts';
+import { checkDeferred } from '../steps/checks.ts';
 import type { OperationContext } from '../steps/context.ts';
 import { observeProgress, type Progress, readBackupObjects } from '../steps/observe.ts';
 import { checkOffered, completeVersion, withVersion } from '../steps/version.ts';
@@ -21,7 +22,7 @@ const update: OperationRules = {
   fields: ['version'],
   pastTense: 'updated',
   disruption: 'update',
-  checks: [...usual.checks, checkNewVersion],
+  checks: [...usual.checks, checkNewVersion, checkDeferred],
   // The data may already have the new format.
   queue: {
     stoppable: 'never',

@@ -102,6 +102,8 @@ export type Waiting = Extract<Outcome, { readonly kind: 'pending' | 'progressing
 export type RowChange = {
   readonly status?: Database['status'];
   readonly archiveMark?: ArchiveMark;
+  /** The reconciler would only see the backup in its next run. */
+  readonly backedUpAt?: Date;
   /** The resource continues without Windlass. */
   readonly isUnadopted?: boolean;
 };

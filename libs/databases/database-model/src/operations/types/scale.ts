@@ -1,12 +1,12 @@
 /** The operations that change the number and the size of a database's pods. */
 
+import { ok } from '@windlass/base';
 import { attempt } from '../../cluster/snapshot.ts';
-import { type ClusterWrite, toJsonPatch } from '../../cluster/writes.ts';
-import { describeRejectedWrite } from '../../drivers/cloudnative-pg/scaling.ts';
-import type { Problem } from '../operation-codes.ts';
-import { failIfDenied, toWriteProblem } from '../steps/checks.ts';
-import { type OperationContext, toChangeInput } from '../steps/context.ts';
+import type { ClusterWrite } from '../../cluster/writes.ts';
+import { checkDeferred } from '../steps/checks.ts';
+import type { OperationContext } from '../steps/context.ts';
 import { checkQuotas } from '../steps/quotas.ts';
+import { addSynchronousChange } from '../steps/replication.ts';
 import { undoChange } from '../steps/submit.ts';
 import { creation, parametersForLessMemory, resumption } from './dependencies.ts';
 import { type OperationRules, usual } from './rules.ts';
@@ -28,6 +28,7 @@ const scale: OperationRules = {
   },
   steps: {
     ...usual.steps,
+    complete: (context) => ok(addSynchronousChange(context)),
     wait: (context, outcome) => {
       const writes = planSurplusRemoval(context, context.operation.change.replicas);
       return { writes, outcome };
@@ -58,17 +59,6 @@ const resize: OperationRules = {
 };
 
 export const scalingRules = { scale, resize };
-
-/** If the driver defers a part of the change, that part must not fail after the first one was written. */
-function checkDeferred(context: OperationContext): Problem | null {
-  const { cluster, driver, operation, resource } = context;
-  if (resource === null || driver.getMethod(operation.type) !== 'change') return null;
-  const { operations, deferred } = driver.changes.make(toChangeInput(context), resource);
-  if (deferred === undefined) return null;
-  const [whole] = toJsonPatch(driver.resource, resource, [...operations, ...deferred]);
-  const rejection = whole === undefined ? null : failIfDenied(() => cluster.findRejection(whole));
-  return rejection === null ? null : toWriteProblem(context, describeRejectedWrite(rejection));
-}
 
 /** @param replicas undefined if the operation doesn't change their number */
 function planSurplusRemoval(
