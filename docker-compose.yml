@@ -25,9 +25,9 @@ x-environment: &environment
 
 # Each kind of cluster has a database name of its own. After a switch, a leftover app-replica then can't read the other's specs.
 x-database-urls: &database-urls
-  DATABASE_URL: postgres://windlass:${POSTGRES_PASSWORD:-windlass}@postgresql:5432/windlass${WINDLASS_KUBECONFIG:+_own}
+  DATABASE_URL: postgres://windlass:${POSTGRES_PASSWORD:-windlass}@postgresql:5432/windlass${WINDLASS_KUBECONFIG:+_own}?sslmode=disable
   # The migrations create this user. It doesn't own the tables, so it can't rewrite the audit trail.
-  APPS_DATABASE_URL: &apps-database-url postgres://windlass_apps:${POSTGRES_APPS_PASSWORD:-windlass-apps}@postgresql:5432/windlass${WINDLASS_KUBECONFIG:+_own}
+  APPS_DATABASE_URL: &apps-database-url postgres://windlass_apps:${POSTGRES_APPS_PASSWORD:-windlass-apps}@postgresql:5432/windlass${WINDLASS_KUBECONFIG:+_own}?sslmode=disable
 
 # API, worker, watcher and reconciler in one process.
 x-single-pod: &single-pod
@@ -147,7 +147,7 @@ services:
     image: postgres:17.6-bookworm
     environment:
       POSTGRES_USER: windlass
-      POSTGRES_DB: windlass${WINDLASS_KUBECONFIG:+_own}
+      POSTGRES_DB: windlass${WINDLASS_KUBECONFIG:+_own}?sslmode=disable
       # No port is published, so only containers of this network can connect.
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:-windlass}
     volumes:

@@ -16,7 +16,7 @@ metadata:
     app.kubernetes.io/part-of: windlass
 stringData:
   password: windlass
-  url: postgres://windlass:windlass@postgres:5432/windlass
+  url: postgres://windlass:windlass@postgres:5432/windlass?sslmode=disable
 ---
 # For the apps. The migrations create this user, and set its password.
 apiVersion: v1
@@ -28,7 +28,7 @@ metadata:
     app.kubernetes.io/name: postgres
     app.kubernetes.io/part-of: windlass
 stringData:
-  url: postgres://windlass_apps:windlass-apps@postgres:5432/windlass
+  url: postgres://windlass_apps:windlass-apps@postgres:5432/windlass?sslmode=disable
 ---
 apiVersion: v1
 kind: Service

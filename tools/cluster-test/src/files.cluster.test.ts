@@ -11,12 +11,12 @@ import { installSinglePod, installTables } from './install.ts';
 import { images } from './settings.ts';
 import { connectMember, createTeamNamespace } from './teams.test-support.ts';
 import { until } from './until.test-support.ts';
+import { keepVisiting, visit } from './visits.ts';
 
 const namespaces = ['first', 'killed', 'repeated', 'migration', 'repair'];
 /** Enough for a migration and a crash loop, which counts as a failure after 30 seconds. */
 const waitMs = 90_000;
 const timeout = `--timeout=${waitMs / 1_000}s`;
-const visitPauseMs = 200;
 /** A server that ignores a failed migration would replace a pod within this time. */
 const aftermathMs = 15_000;
 
@@ -63,7 +63,7 @@ it.concurrent('rolls the whole file back when a killed apply is repeated', async
 it.concurrent('keeps the running pods and the site when a migration fails', async () => {
   const windlass = await installSite('migration');
   const before = await listPodNames('migration');
-  const stopVisiting = keepVisiting('migration');
+  const stopVisiting = keepVisiting('migration', 'gateway');
   const file = createFile('2', { migration: 'sleep 5; exit 1' });
   const { exitCode, stderr } = await windlass.apply(file, '-n', 'migration', timeout);
   await sleep(aftermathMs);
@@ -85,7 +85,7 @@ it.concurrent('repairs a back end that has made the unchanged gateway unready', 
   expect(accepted.exitCode, `apply printed:\n${accepted.stderr}`).toBe(0);
   const isUnready = ['deployment/gateway', '--for=condition=Available=false', timeout];
   await kubectl('-n', 'repair', 'wait', ...isUnready);
-  await expect(visit('repair')).rejects.toThrow('ServiceUnavailable');
+  await expect(visit('repair', 'gateway')).rejects.toThrow('ServiceUnavailable');
 
   const { exitCode, stderr } = await windlass.apply(createFile('1'), '-n', 'repair', timeout);
   expect(exitCode, `apply printed:\n${stderr}`).toBe(0);
@@ -151,33 +151,13 @@ async function kill(child: ChildProcess): Promise<void> {
   await once(child, 'exit');
 }
 
-/** Requests the site from a ready pod of the gateway's Service. @throws unless it succeeds */
-function visit(namespace: string): Promise<string> {
-  return kubectl('get', `--raw=/api/v1/namespaces/${namespace}/services/gateway:8080/proxy/`);
-}
-
-/** Returns a function that stops the requests, and returns each distinct response or error. */
-function keepVisiting(namespace: string): () => Promise<readonly string[]> {
-  const responses = new Set<string>();
-  const stop = new AbortController();
-  const visiting = (async () => {
-    while (!stop.signal.aborted) {
-      responses.add(await visit(namespace).catch(String));
-      await sleep(visitPauseMs);
-    }
-  })();
-  return async () => {
-    stop.abort();
-    await visiting;
-    return [...responses];
-  };
-}
-
 /** Waits until the site, the Deployments and all their pods have this version. */
 async function expectVersion(namespace: string, version: string): Promise<void> {
   const parts = ['catalog', 'gateway', 'orders'].map((name) => `${name}=${version}`);
   await until(async () => {
-    expect(await visit(namespace)).toBe(`gateway=${version} orders=${version} catalog=${version}`);
+    expect(await visit(namespace, 'gateway')).toBe(
+      `gateway=${version} orders=${version} catalog=${version}`,
+    );
     expect(await listVersions(namespace, 'deployments')).toEqual(parts);
     expect(await listVersions(namespace, 'pods')).toEqual(parts);
   }, waitMs);

@@ -192,6 +192,16 @@ it("never reads an archive of a database that the caller can't see", async () =>
   // These are allowed, but KubeDB has no archives.
   expect(await restore('alice', stored, inTeam)).toEqual(invalid('store'));
   expect(await restore('alice', { database: 'private' })).toEqual(invalid('backup'));
+
+  const body = { name: `old.${namespace}`, engine: 'postgres' };
+  const { resourceName } = (await api.call('alice', 'POST', path, { body })).body.database;
+  await finishOldestOperation(api, resourceName);
+  await api.call('alice', 'DELETE', `${path}/${body.name}?data=delete`);
+  await finishOldestOperation(api, resourceName);
+  await api.setTeams([{ namespace, team: 'next', users: ['bob'] }]);
+  const ofLastTeam = { ...stored, archive: `${resourceName}-pg18` };
+  expect(await restore('bob', ofLastTeam, inTeam)).toEqual(['policy-violation', 'restore.archive']);
+  await api.setTeams([{ namespace, team: 'shop', users: ['alice'] }]);
 }, 60_000);
 
 it('answers the retry of a restore that has taken the name of its deleted source', async () => {

@@ -215,6 +215,12 @@ async function findInStore(
       fields: [{ field: 'restore.store', message }],
     });
   }
+  if (role !== 'admin' && (await deps.databases.isArchiveHidden(namespace, from.archive ?? ''))) {
+    const message = `must not be one of the team that had ${namespace} before. Only an admin can restore it`;
+    throw new WindlassError('policy-violation', "You can't restore this archive.", {
+      fields: [{ field: 'restore.archive', message }],
+    });
+  }
   if (engine !== Engine.Postgres)
     throw toInvalid('engine', 'must be postgres to restore from a store');
   if (version === undefined)

@@ -131,6 +131,7 @@ describe('a wait', () => {
       revision: 1,
       generation: 1,
       drift: [] as DeploymentRecord['drift'],
+      warnings: [] as DeploymentRecord['warnings'],
       observedGeneration: 1,
     };
     const readings = [
@@ -159,6 +160,7 @@ describe('a wait', () => {
         generation: 1,
         observedGeneration: 1,
         drift: [] as DeploymentRecord['drift'],
+        warnings: [] as DeploymentRecord['warnings'],
         healthSince: new Date(0),
         unreadSince: null,
       };
@@ -179,6 +181,28 @@ describe('a wait', () => {
       expect((await waitOn(requests, 'rollout')).waited.outcome).toBe(outcome);
     },
   );
+
+  it.each([
+    ['not-served', 'critical', { outcome: 'drifted', message: 'Text' }],
+    ['route-pending', undefined, { outcome: 'healthy' }],
+    ['still-pending', undefined, { outcome: 'healthy', pending: ['Text.'] }],
+  ])('for ready pods with the warning %s', async (code, severity, waited) => {
+    const ready = { requestId: accepted.id, revision: 1, generation: 1, observedGeneration: 1 };
+    const health = { replicas: 1, health: 'Healthy', healthSince: new Date(0), unreadSince: null };
+    const readings = [[{ code, severity, message: 'Text.' }], []];
+    const requests = {
+      getRequest: async (): Promise<RequestRecord> => ({ ...accepted, status: 'SUCCESS' }),
+      getDeployment: async () =>
+        ({
+          ...ready,
+          ...health,
+          drift: [],
+          warnings: readings.shift(),
+        }) as unknown as DeploymentRecord,
+    };
+    expect((await waitOn(requests, 'rollout')).waited).toMatchObject(waited);
+    expect(readings).toHaveLength(code === 'route-pending' ? 0 : 1);
+  });
 
   it('for a deletion completes even if the identifier is reused immediately', async () => {
     const successor = { userId: 'alice', requestId: 'another', health: 'Healthy' };

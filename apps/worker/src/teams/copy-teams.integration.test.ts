@@ -24,7 +24,7 @@ function shop(users: string): KubeObject {
 /** One round of a worker, in a cluster that returns this list. */
 function copy(response: () => Promise<readonly KubeObject[]>, resourceVersion = '100') {
   const listAll = async () => ({ items: await response(), resourceVersion, continue: null });
-  const deps = { kube: { listAll } as TeamsDeps['kube'], teams, log: quietLog };
+  const deps = { kube: { listAll } as unknown as TeamsDeps['kube'], teams, log: quietLog };
   return copyTeams(deps, new AbortController().signal);
 }
 
@@ -38,6 +38,30 @@ it('keeps the row of a namespace that is no longer listed, without members', asy
   expect(await teams.listNamespaces()).toMatchObject([
     { team: 'shop', members: [{ name: 'bob' }] },
   ]);
+});
+
+it.each([
+  ['lists it', { shop: '' }, 100, 1],
+  ['is not there yet', null, 100, 1],
+  ['is about to be written', {}, 5, 1],
+  ['has dropped it', {}, 100, 0],
+])('counts the members of a namespace whose roster %s', async (_name, data, ageSeconds, count) => {
+  const fieldsV1 = { 'f:metadata': { 'f:annotations': { 'f:windlass.dev/roster': {} } } };
+  const written = (seconds: number) => [
+    { fieldsV1, time: new Date(Date.now() - seconds * 1_000).toISOString() },
+  ];
+  const annotations = { 'windlass.dev/users': 'ada', 'windlass.dev/roster': 'windlass/teams' };
+  const items = [
+    { metadata: { ...shop('').metadata, annotations, managedFields: written(ageSeconds) } },
+  ];
+  const denial = new KubeError({ operation: 'get', status: 403, reason: 'Forbidden', message: '' });
+  const kube = {
+    listAll: async () => ({ items }),
+    get: async () =>
+      data ? { metadata: { managedFields: written(10) }, data } : Promise.reject(denial),
+  } as unknown as TeamsDeps['kube'];
+  await copyTeams({ kube, teams, log: quietLog }, new AbortController().signal);
+  expect((await teams.findNamespace('shop'))?.members).toHaveLength(count);
 });
 
 it('records when a namespace was created again for other members', async () => {
@@ -96,7 +120,7 @@ it("counts a namespace towards its pool's share for as long as it has the label"
   const listAll = async () => ({ items, resourceVersion: '100', continue: null });
   const shares = createShares();
   const round = createTeamsRound({
-    kube: { listAll } as TeamsDeps['kube'],
+    kube: { listAll } as unknown as TeamsDeps['kube'],
     teams,
     shares,
     log: quietLog,

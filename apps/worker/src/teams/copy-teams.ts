@@ -4,6 +4,7 @@ import type { ObjectMeta } from '@windlass/kube-model';
 import type { Round } from '@windlass/lifecycle';
 import type { TeamNamespace, TeamStore } from '@windlass/team-store';
 import type { Log } from '@windlass/telemetry';
+import { findRemovedTeams } from './roster.ts';
 import type { Shares } from './shares.ts';
 import {
   findPoolProblem,
@@ -13,7 +14,7 @@ import {
 } from './team-namespace.ts';
 
 export type TeamsDeps = {
-  readonly kube: Pick<KubeClient, 'listAll'>;
+  readonly kube: Pick<KubeClient, 'get' | 'listAll'>;
   readonly teams: TeamStore;
   readonly log: Log;
 };
@@ -64,10 +65,12 @@ export async function copyTeams(
     const { name: namespace = '' } = metadata;
     reported.set(namespace, reportProblems(log, metadata, before.get(namespace)));
   }
+  const removed = await findRemovedTeams(kube, list.items, signal);
   const labelled = list.items.flatMap(({ metadata }) => {
     const team = toTeamNamespace(metadata);
     if (team === null) return [];
-    return [{ ...team, uid: metadata.uid, createdAt: metadata.creationTimestamp }];
+    const nobody = removed.has(metadata.name) && { members: [], hosts: [], pool: null };
+    return [{ ...team, ...nobody, uid: metadata.uid, createdAt: metadata.creationTimestamp }];
   });
   for (const changed of await teams.saveList(version, labelled)) {
     log.info('team_namespace_changed', changed);

@@ -1,5 +1,5 @@
 {{- /*
-Creates the Secrets of the bundled servers, unless they exist. They aren't part of the release, so neither Helm nor
+Creates the Secrets of the bundled servers, unless they exist, and adds `sslmode` to a URL without it. They aren't part of the release, so neither Helm nor
 Argo CD changes or deletes them. The pod has the image and the placement of the migrations.
 */ -}}
 {{- if include "windlass-platform.bundledServers" . -}}
@@ -13,6 +13,7 @@ kind: Role
 {{ include "windlass-platform.hookMetadata" (list $part "0") }}
 rules:
   - {apiGroups: [""], resources: [secrets], verbs: [create]}
+  - {apiGroups: [""], resources: [secrets], resourceNames: [windlass-bundled-postgres, windlass-bundled-postgres-apps], verbs: [get, patch]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -60,18 +61,27 @@ spec:
               import { randomBytes } from 'node:crypto';
               import { readFileSync } from 'node:fs';
               const token = readFileSync('/var/run/secrets/kubernetes.io/serviceaccount/token');
+              const call = (method, path, body, type = 'json') =>
+                fetch(`https://kubernetes.default.svc/api/v1/namespaces/{{ .Release.Namespace }}/secrets${path}`, {
+                  method,
+                  headers: { authorization: `Bearer ${token}`, 'content-type': `application/${type}` },
+                  body: JSON.stringify(body),
+                  signal: AbortSignal.timeout(30_000),
+                });
+              const read = async (response) => response.ok ? response.json() : Promise.reject(new Error(await response.text()));
               for (const server of process.argv.slice(1)) {
                 // NATS would read a leading digit as the start of a number.
                 const password = `w${randomBytes(24).toString('hex')}`;
                 const user = { postgres: 'windlass', 'postgres-apps': 'windlass_apps' }[server];
-                const url = user && `postgres://${user}:${password}@postgres:5432/windlass`;
-                const response = await fetch('https://kubernetes.default.svc/api/v1/namespaces/{{ .Release.Namespace }}/secrets', {
-                  method: 'POST',
-                  headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
-                  body: JSON.stringify({ metadata: { name: `windlass-bundled-${server}` }, stringData: { password, url } }),
-                  signal: AbortSignal.timeout(30_000),
-                });
-                if (!response.ok && response.status !== 409) throw new Error(await response.text());
+                const url = user && `postgres://${user}:${password}@postgres:5432/windlass?sslmode=disable`;
+                const name = `windlass-bundled-${server}`;
+                const response = await call('POST', '', { metadata: { name }, stringData: { password, url } });
+                if (response.status !== 409) await read(response);
+                if (response.ok || !user) continue;
+                const present = new URL(atob((await read(await call('GET', `/${name}`))).data.url));
+                if (present.searchParams.has('sslmode')) continue;
+                present.searchParams.set('sslmode', 'disable');
+                await read(await call('PATCH', `/${name}`, { stringData: { url: present.href } }, 'merge-patch+json'));
               }
             {{- if not .Values.global.databaseSecret }}
             - postgres

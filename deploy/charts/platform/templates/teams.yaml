@@ -1,7 +1,31 @@
 {{- /* No pod depends on `teams`, so a change restarts none. The workers read the namespaces. */ -}}
-{{- range $namespace, $key := include "windlass-platform.entryKeys" . | fromJson }}
+{{- $keys := include "windlass-platform.entryKeys" . | fromJson }}
+{{- $keep := dict "annotations" (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false") }}
+{{- $roster := include "windlass-platform.teamMetadata" (list . .Release.Namespace "windlass-teams") }}
+---
+# A Namespace outlives its entry. Its members only have their roles while it is listed here.
+apiVersion: v1
+kind: ConfigMap
+{{ $roster }}
+data: {{ toJson $keys }}
+{{- if .Values.worker.rbac.create }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+{{ $roster }}
+rules:
+  - {apiGroups: [""], resources: [configmaps], resourceNames: [windlass-teams], verbs: [get]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+{{ $roster }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: windlass-teams}
+{{ include "windlass.subject" .Subcharts.worker }}
+{{- end }}
+{{- range $namespace, $key := $keys }}
 {{- $entry := get $.Values.teams $key }}
-{{- $metadata := include "windlass-platform.teamMetadata" (list $ $namespace "windlass-team") }}
+{{- /* The boundaries stay as long as the Namespace. So one that is waived can't be deleted, and is left empty. */}}
+{{- $metadata := include "windlass-platform.teamMetadata" (list $ $namespace "windlass-team") | fromYaml | merge (dict "metadata" (deepCopy $keep)) | toYaml }}
 {{- $waived := include "windlass-platform.waivedBoundaries" (list $ $entry) | splitList "," }}
 ---
 apiVersion: v1
@@ -14,6 +38,7 @@ metadata:
     # Deleting the namespace would delete the team's databases.
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    windlass.dev/roster: {{ $.Release.Namespace }}/windlass-teams
     windlass.dev/hosts: {{ default list $entry.hosts | toJson | quote }}
     windlass.dev/waived-boundaries: {{ join "," $waived | quote }}
     {{- if $entry.backups }}
@@ -53,7 +78,6 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role
 {{- end }}
 {{- end }}
 
-{{- if not (has "quota" $waived) }}
 {{- $hard := deepCopy $.Values.teamQuota }}
 {{- range $resource, $amount := $entry.quota }}
 {{- $_ := set $hard $resource $amount }}
@@ -62,27 +86,38 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role
 apiVersion: v1
 kind: ResourceQuota
 {{ $metadata }}
+{{- if has "quota" $waived }}
+spec: {hard: {}}
+{{- else }}
 spec:
   hard:
     {{- range $resource, $amount := $hard }}
     {{ $resource | quote }}: {{ toJson $amount | trimAll "\"" | quote }}
     {{- end }}
+{{- end }}
 ---
 # The quota rejects containers without requests. A default limit would reject all that request more than it.
 apiVersion: v1
 kind: LimitRange
 {{ $metadata }}
+{{- if has "quota" $waived }}
+spec: {limits: []}
+{{- else }}
 spec:
   limits:
     - type: Container
       defaultRequest: {cpu: 50m, memory: 64Mi}
 {{- end }}
-
-{{- if not (has "network-policy" $waived) }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 {{ $metadata }}
+{{- if has "network-policy" $waived }}
+spec:
+  # No pod has this label.
+  podSelector: {matchLabels: {windlass.dev/waived: network-policy}}
+  policyTypes: [Ingress]
+{{- else }}
 spec:
   podSelector: {}
   policyTypes: [Ingress]

@@ -32,7 +32,7 @@ import { isTerminated, recountPods } from '@windlass/kube-model';
 import { shortName } from '@windlass/team-model';
 import { type ClusterReader, createClusterReader } from './cluster-reader.ts';
 import type { ReferenceCache } from './read-references.ts';
-import { readReservedUses } from './read-reserved.ts';
+import { type FoundDatabase, readReservedUses } from './read-reserved.ts';
 import type { NamespaceScope } from './resources.ts';
 
 export type PreflightSources = {
@@ -42,10 +42,7 @@ export type PreflightSources = {
   /** The setting IGNORE_INGRESS_ADDRESS. */
   readonly ignoreIngressAddress: boolean;
   /** @param source a host, or the name of a Secret in the namespace */
-  readonly findDatabase: (
-    source: string,
-    namespace: string,
-  ) => Promise<{ readonly status: string; readonly isLoginOff?: boolean } | null>;
+  readonly findDatabase: (source: string, namespace: string) => Promise<FoundDatabase | null>;
   /** At least this one, if it has ever belonged to a team, and those that list one of the hosts. */
   readonly listTeamNamespaces: (
     namespace: string,

@@ -2,6 +2,7 @@
 import {
   findHolder,
   isOperatorAccount,
+  isPoolCredential,
   type ObjectName,
   type Referenced,
 } from '@windlass/deployment-model';
@@ -73,6 +74,7 @@ export function toReferenced(object: ConfigMap & PersistentVolumeClaim): Referen
     isDeleting: metadata.deletionTimestamp !== undefined,
     belongsToOperator: isOperatorAccount(metadata),
     holder: findHolder(object),
+    isPoolCredential: isPoolCredential(object),
     tokenAccount: metadata.annotations?.['kubernetes.io/service-account.name'],
     claimSpec: spec,
     certificate: parseKeyPair(decode(data['tls.crt']), decode(data['tls.key'])),

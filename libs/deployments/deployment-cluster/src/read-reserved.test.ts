@@ -262,3 +262,43 @@ describe("without an admin's list", () => {
     expect(await isRejected(connect(), container, volume)).toBe(true);
   });
 });
+
+it.each([
+  ['a registry password in a pool', 'kubernetes.io/dockerconfigjson', {}, 'pr', 1],
+  ['a TLS key in a pool', 'kubernetes.io/tls', {}, 'pr', 1],
+  ["a preview's own key", 'kubernetes.io/tls', { 'windlass.dev/secret': 'true' }, 'pr', 0],
+  ['test data in a pool', 'Opaque', {}, 'pr', 0],
+  ["a team's TLS key", 'kubernetes.io/tls', {}, '', 0],
+])('judges %s', async (_name, type, labels, pool, count) => {
+  const kube = {
+    get: async () => ({ metadata: { name: 'shared', labels }, type }),
+    listAll: async () => ({ items: [] }),
+    listMetadata: async () => [
+      { metadata: { name: 'pr-1', labels: { 'windlass.dev/pool': pool } } },
+    ],
+  } as unknown as PreflightSources['kube'];
+  const findUses = (fields: object) => {
+    const pod = { spec: { containers: [], ...fields } };
+    return readReservedUses(
+      createClusterReader(kube, { namespace: 'pr-1' }),
+      pod,
+      async () => null,
+    );
+  };
+  expect(await findUses({ volumes: [{ secret: { secretName: 'shared' } }] })).toHaveLength(count);
+  expect(await findUses({ imagePullSecrets: [{ name: 'shared' }] })).toEqual([]);
+});
+
+it("reserves the login of a restore test's copy, also for a variable", async () => {
+  const cluster = {
+    readReservations: async () => ({ secrets: [], accounts: [], unreservedSecrets: [] }),
+    readObjects: async () => new Map(),
+    listStoreSecrets: async () => [],
+  } as unknown as ClusterReader;
+  const env = [{ name: 'URL', valueFrom: { secretKeyRef: { name: 'copy-app', key: 'uri' } } }];
+  const pod = { spec: { containers: [{ name: 'web', env }] } };
+  const findDatabase = async () => ({ status: 'present', testOf: 'orders' });
+  expect(await readReservedUses(cluster, pod, findDatabase)).toMatchObject([
+    { reason: 'is reserved for a restore test' },
+  ]);
+});

@@ -5,6 +5,7 @@ import {
   findHolderByName,
   listCredentials,
   matchesAny,
+  mayBeLogin,
   type ReservedUse,
   type SecretHolder,
   toLoginName,
@@ -12,10 +13,15 @@ import {
 import type { PodTemplate } from '@windlass/kube-model';
 import type { ClusterReader } from './cluster-reader.ts';
 
+export type FoundDatabase = {
+  readonly status: string;
+  readonly isLoginOff?: boolean;
+  /** Set for the copy of a restore test. */
+  readonly testOf?: string | null;
+};
+
 /** Returns the database whose login is in this Secret, or null. */
-type FindDatabase = (
-  secret: string,
-) => Promise<{ readonly status: string; readonly isLoginOff?: boolean } | null>;
+type FindDatabase = (secret: string) => Promise<FoundDatabase | null>;
 
 /** A pod can have hundreds of references, and the result is stored with its revision. */
 const usesMax = 10;
@@ -39,13 +45,15 @@ export async function readReservedUses(
     }
     if (reason === null) continue;
     // This is what `env.database` fills in. A name with a dot could match a database's host.
-    const mayBeLogin = isVariable && !name.includes('.');
-    const database = mayBeLogin ? await findDatabase(name) : null;
-    const isLogin = database !== null && database.status !== 'gone' && !database.isLoginOff;
-    if (!isLogin) uses.push({ kind, name, reason });
+    const database = isVariable && !name.includes('.') ? await findDatabase(name) : null;
+    if (database === null || !hasUsableLogin(database)) uses.push({ kind, name, reason });
     if (uses.length === usesMax) break;
   }
   return uses;
+}
+
+function hasUsableLogin({ status, isLoginOff, testOf }: FoundDatabase): boolean {
+  return status !== 'gone' && !isLoginOff && !testOf;
 }
 
 /**
@@ -67,11 +75,14 @@ async function readHolder(
   name: string,
   findDatabase: FindDatabase,
 ): Promise<SecretHolder | undefined> {
-  const { unreservedSecrets } = await cluster.readReservations();
+  const { unreservedSecrets, isPool } = await cluster.readReservations();
   if (matchesAny(unreservedSecrets, name)) return undefined;
   const found = (await cluster.readObjects([{ kind: 'Secret', name }])).get(`Secret/${name}`);
   const holder = findHolderByName(name) ?? found?.holder;
   if (holder !== undefined) return holder;
+  // What can't be read counts as reserved.
+  if (isPool && (found === undefined || found?.isPoolCredential)) return 'pool';
+  if (mayBeLogin(name) && (await findDatabase(name))?.testOf) return 'restore-test';
   const login = toLoginName(name);
   if (login !== null && (await findDatabase(login)) !== null) return 'operator';
   const storeSecrets = await cluster.listStoreSecrets();

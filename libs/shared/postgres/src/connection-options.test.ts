@@ -41,6 +41,22 @@ describe('readConnectionOptions', () => {
     });
   });
 
+  it.each([
+    ['db.example.com/db', false],
+    ['postgres:5432/db?sslmode=', false],
+    ['localhost/db?host=10.0.0.1', false],
+    ['127.0.0.1.example.com/db', false],
+    ['postgres/db?sslmode=disable', true],
+    ['127.0.0.1/db', true],
+    ['[::1]/db', true],
+    ['/db?host=/run/postgresql', true],
+  ])('accepts %s without encryption: %s', async (rest, isAccepted) => {
+    const result = await readConnectionOptions(`postgres://${rest}`, null, 'app').catch(String);
+    expect(typeof result === 'string' && result.includes('needs the parameter sslmode')).toBe(
+      !isAccepted,
+    );
+  });
+
   it('fails if a file does not exist', async () => {
     const tls = { caFile: '/nowhere/ca.crt', certFile: null, keyFile: null };
     await expect(readConnectionOptions('postgres://host/db', tls, 'app')).rejects.toThrow(

@@ -93,6 +93,8 @@ export async function readConnectionOptions(
   // `pg` ignores this parameter of psql, and would connect to another database.
   const database = parameters.get('dbname');
   if (database !== null) target.pathname = `/${encodeURI(database)}`;
+  const host = parameters.get('host') ?? target.hostname.replace(/^\[|\]$/g, '');
+  if (tls === null) requireTlsChoice(host, parameters);
   // `href` has no spaces. With one, `pg` would encode the password a second time.
   if (tls === null && !requestsVerifiedTls(parameters))
     return { connectionString: target.href, ...common };
@@ -109,9 +111,18 @@ export async function readConnectionOptions(
   ]);
   for (const name of tlsParameters) parameters.delete(name);
   // `pg` only sets the server name if the URL has one, so IP addresses are checked here.
-  const host = parameters.get('host') ?? target.hostname.replace(/^\[|\]$/g, '');
   const ssl = { ca, cert, key, host, rejectUnauthorized: true };
   return { connectionString: target.href, ...common, ssl };
+}
+
+/** Loopback, or the folder of a Unix socket. */
+const localHost = /^(?:|localhost|127(?:\.\d+){3}|::1|(?:\/|%2F).*)$/i;
+
+/** Without a choice, `pg` would send all data over the network in plain text. */
+function requireTlsChoice(host: string, parameters: URLSearchParams): void {
+  if (localHost.test(host) || tlsParameters.some((name) => parameters.get(name))) return;
+  const detail = `DATABASE_URL needs the parameter sslmode for the host ${host}. Add sslmode=verify-full, or sslmode=disable if the connection may be unencrypted.`;
+  throw new WindlassError('validation-failed', detail);
 }
 
 /** Unlike in psql, `require` verifies too. `no-verify` and `uselibpqcompat` come from `pg`. */

@@ -20,7 +20,7 @@ export const problems = {
   tlsRequired:
     "PostgreSQL rejects unencrypted connections from this host. Set DATABASE_TLS_CA_FILE, or add sslmode=verify-full to DATABASE_URL if its CA is public. If it doesn't use TLS, check pg_hba.conf.",
   tlsUnsupported:
-    "PostgreSQL doesn't support TLS. Enable it on the server, or remove DATABASE_TLS_CA_FILE and the sslmode in DATABASE_URL.",
+    "PostgreSQL doesn't support TLS. Enable it on the server, or remove DATABASE_TLS_CA_FILE, and set sslmode=disable in DATABASE_URL.",
   unknownCa:
     "PostgreSQL's certificate is signed by an unknown CA. Set DATABASE_TLS_CA_FILE to the certificate of that CA. Unlike psql, Windlass also verifies it with sslmode=require.",
   wrongHost:

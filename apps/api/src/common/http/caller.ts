@@ -35,6 +35,8 @@ export type Caller = Identity & {
   readonly isConfined?: true;
   /** Set together with `isConfined`: what the caller can read otherwise. For the text of errors. */
   readonly unconfinedScope?: Scope;
+  /** Set together with `isConfined`, which makes everybody a user. For the audit trail. */
+  readonly unconfinedRole?: Identity['role'];
   /** The target's namespace, if it is in a pool, but can't be lent because something is in it. */
   readonly occupiedNamespace?: string;
 };
@@ -70,7 +72,8 @@ export function getClientAddress({ ip, socket }: FastifyRequest): string {
 }
 
 /** For the audit trail. It records viewers as users, because their role allows no changes. */
-export function toActor({ userId, role, remoteAddress, pipeline }: Caller): Actor {
+export function toActor(caller: Caller): Actor {
+  const { userId, remoteAddress, pipeline, unconfinedRole: role = caller.role } = caller;
   return { userId, role: role === 'admin' ? role : 'user', remoteAddress, pipeline };
 }
 

@@ -112,6 +112,7 @@ function enterPool(caller: Caller, { pool, previewRule, target, isChange }: Fact
     previewId: row.id,
     isConfined: true,
     unconfinedScope: toReadScope(caller),
+    unconfinedRole: caller.role,
   } as const;
   return ok({ ...caller, ...confinement, role: 'user', teams });
 }

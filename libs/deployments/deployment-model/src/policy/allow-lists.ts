@@ -1,5 +1,7 @@
 /** Labels and annotations that other controllers read, and Services that are reachable from outside. */
+
 import { descriptiveNames } from '../pod/user-names.ts';
+import { listMetadata } from '../spec/checks/metadata.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
 import type { SafetyPolicy, Violation } from './policy.ts';
 import { matchesAny } from './wildcard.ts';
@@ -36,18 +38,19 @@ export function checkMetadata(
   present: Present,
   { metadataAllowed }: SafetyPolicy,
 ): readonly Violation[] {
-  return (['labels', 'annotations'] as const).flatMap((field) =>
-    Object.entries(spec[field] ?? {})
-      .filter(
-        ([name, value]) => canGrantPrivileges(name, value) && !matchesAny(metadataAllowed, name),
-      )
-      .filter(([name, value]) => !present.some((each) => each[field]?.[name] === value))
-      .map(([name]) => ({
-        rule: 'Metadata Allow-List',
-        field: `${field}[${JSON.stringify(name)}]`,
-        message: explainMetadata(name),
-      })),
-  );
+  const kept = present.flatMap(listMetadata);
+  return listMetadata(spec)
+    .filter(
+      ({ name, value }) => canGrantPrivileges(name, value) && !matchesAny(metadataAllowed, name),
+    )
+    .filter(
+      ({ field, value }) => !kept.some((each) => each.field === field && each.value === value),
+    )
+    .map(({ field, name }) => ({
+      rule: 'Metadata Allow-List',
+      field,
+      message: explainMetadata(name),
+    }));
 }
 
 function explainMetadata(name: string): string {

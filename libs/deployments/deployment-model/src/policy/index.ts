@@ -28,7 +28,9 @@ export {
   describeHolder,
   findHolder,
   findHolderByName,
+  isPoolCredential,
   listStoreSecrets,
+  mayBeLogin,
   type SecretHolder,
   toLoginName,
 } from './reserved-secrets.ts';

@@ -21,6 +21,8 @@ export type Reservations = {
   readonly accounts: readonly string[];
   /** Exempt from the rules of reserved-secrets.ts, but not from `secrets`. */
   readonly unreservedSecrets: readonly string[];
+  /** It belongs to a pool for previews. */
+  readonly isPool: boolean;
 };
 
 type Credential = {
@@ -39,12 +41,13 @@ type CredentialUse = Credential & {
 };
 
 /** Any separator works, so that a mistake in a JSON list doesn't end a reservation. */
-export function parseReservations({ annotations = {} }: ObjectMeta): Reservations {
+export function parseReservations({ annotations = {}, labels = {} }: ObjectMeta): Reservations {
   const parse = (key: string) => annotations[key]?.toLowerCase().match(/[a-z0-9*.-]+/g) ?? [];
   return {
     secrets: parse('windlass.dev/reserved-secrets'),
     accounts: parse('windlass.dev/reserved-service-accounts'),
     unreservedSecrets: parse('windlass.dev/unreserved-secrets'),
+    isPool: Boolean(labels['windlass.dev/pool']),
   };
 }
 

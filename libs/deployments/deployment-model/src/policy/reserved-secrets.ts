@@ -3,7 +3,7 @@
  * member's access. Names work before a Secret exists, and without permission to read it.
  */
 import { isObject } from '@windlass/base';
-import { labelNames, type Secret } from '@windlass/kube-model';
+import { labelNames, type Secret, secretLabel } from '@windlass/kube-model';
 import { issuedSecretSuffix } from '../spec/index.ts';
 
 /** Whom a Secret is reserved for. */
@@ -14,6 +14,8 @@ const holderLabels = {
   backups: 'backups',
   helm: 'Helm',
   'cert-manager': 'cert-manager',
+  'restore-test': 'a restore test',
+  pool: 'imagePullSecrets and ingress.tlsSecret, because all previews share it',
 } as const;
 
 /** During a renewal, cert-manager keeps the next key in a Secret with a random suffix. */
@@ -50,6 +52,17 @@ export function findHolder({ metadata, type }: Secret): SecretHolder | undefined
   // KubeDB's Secrets can outlive their database, and then only have the label.
   const isLabelled = operatorNames.has(labels[labelNames.managedBy] ?? '');
   return (isOwned || isLabelled) && !loginSuffix.test(name) ? 'operator' : undefined;
+}
+
+const poolTypes = /^kubernetes\.io\/(?:tls|dockerconfigjson|dockercfg)$/;
+
+/** Whether a pool reserves it: a registry's password or a TLS key that the preview hasn't set itself. */
+export function isPoolCredential({ metadata, type = '' }: Secret): boolean {
+  return poolTypes.test(type) && metadata.labels?.[secretLabel] === undefined;
+}
+
+export function mayBeLogin(name: string): boolean {
+  return loginSuffix.test(name);
 }
 
 /**

@@ -33,6 +33,8 @@ export type Referenced = TlsSecret & {
   readonly belongsToOperator?: boolean;
   /** Only meaningful for a Secret. */
   readonly holder?: SecretHolder | undefined;
+  /** Only meaningful for a Secret. */
+  readonly isPoolCredential?: boolean;
   /** For a Secret: the service account whose token it holds. */
   readonly tokenAccount?: string | undefined;
   readonly claimSpec?: PersistentVolumeClaim['spec'];

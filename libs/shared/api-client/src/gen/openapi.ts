@@ -5296,7 +5296,7 @@ export interface components {
             version?: string;
             /** @description Number of pods, each with a copy of the data. */
             replicas?: number;
-            /** @description Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. With 3 or more replicas on CloudNativePG, the status warns until you set this field. */
+            /** @description Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. There, it is the default when you create or scale to 3 or more replicas, and 2 replicas need the value false. */
             synchronous?: boolean;
             /** @description CPU for each replica, such as 500m. */
             cpu?: string;
@@ -5356,7 +5356,7 @@ export interface components {
             version?: string;
             /** @description Number of pods, each with a copy of the data. */
             replicas?: number;
-            /** @description Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. With 3 or more replicas on CloudNativePG, the status warns until you set this field. */
+            /** @description Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. There, it is the default when you create or scale to 3 or more replicas, and 2 replicas need the value false. */
             synchronous?: boolean;
             /** @description CPU for each replica, such as 500m. */
             cpu?: string;
@@ -5465,6 +5465,8 @@ export interface components {
                 version: string | null;
                 replicas: number;
                 synchronous: boolean;
+                /** @description True if Windlass has chosen the value of synchronous. */
+                synchronousByDefault?: boolean;
                 /** @description True if synchronous was set to false on purpose. */
                 synchronousDeclined?: boolean;
                 cpu: string;
@@ -5720,6 +5722,8 @@ export interface components {
                 version: string | null;
                 replicas: number;
                 synchronous: boolean;
+                /** @description True if Windlass has chosen the value of synchronous. */
+                synchronousByDefault?: boolean;
                 /** @description True if synchronous was set to false on purpose. */
                 synchronousDeclined?: boolean;
                 cpu: string;
@@ -5954,6 +5958,8 @@ export interface components {
                 version: string | null;
                 replicas: number;
                 synchronous: boolean;
+                /** @description True if Windlass has chosen the value of synchronous. */
+                synchronousByDefault?: boolean;
                 /** @description True if synchronous was set to false on purpose. */
                 synchronousDeclined?: boolean;
                 cpu: string;
@@ -6170,7 +6176,7 @@ export interface components {
             version?: string;
             /** @description Number of pods, each with a copy of the data. */
             replicas?: number;
-            /** @description Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. With 3 or more replicas on CloudNativePG, the status warns until you set this field. */
+            /** @description Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. There, it is the default when you create or scale to 3 or more replicas, and 2 replicas need the value false. */
             synchronous?: boolean;
             /** @description CPU for each replica, such as 500m. */
             cpu?: string;

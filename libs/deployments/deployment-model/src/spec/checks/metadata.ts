@@ -8,16 +8,36 @@ const nameLengthMax = 63;
 const prefixLengthMax = 253;
 const labelValueLengthMax = 63;
 
+type Entry = {
+  readonly field: string;
+  readonly kind: 'labels' | 'annotations';
+  readonly name: string;
+  readonly value: string;
+};
+
+/** Those of the pods, and of the claims that Kubernetes creates for their ephemeral volumes. */
+export function listMetadata(spec: Partial<DeploymentSpec>): readonly Entry[] {
+  const ofClaims = (spec.volumes ?? []).map(({ ephemeral }, index) => ({
+    path: `volumes[${index}].ephemeral.volumeClaimTemplate.metadata.`,
+    metadata: ephemeral?.volumeClaimTemplate?.metadata ?? {},
+  }));
+  return [{ path: '', metadata: spec }, ...ofClaims].flatMap(({ path, metadata }) =>
+    (['labels', 'annotations'] as const).flatMap((kind) =>
+      Object.entries(metadata[kind] ?? {}).map(([name, value]) => ({
+        field: memberPath(path + kind, name),
+        kind,
+        name,
+        value,
+      })),
+    ),
+  );
+}
+
 export function metadataProblems(spec: DeploymentSpec): readonly SpecProblem[] {
-  const labels = Object.entries(spec.labels ?? {});
-  const annotations = Object.entries(spec.annotations ?? {});
-  return [
-    ...labels.flatMap(([key, value]) => {
-      const field = memberPath('labels', key);
-      return [...keyProblems(key, field), ...labelValueProblems(value, field)];
-    }),
-    ...annotations.flatMap(([key]) => keyProblems(key, memberPath('annotations', key))),
-  ];
+  return listMetadata(spec).flatMap(({ field, kind, name, value }) => [
+    ...keyProblems(name, field),
+    ...(kind === 'labels' ? labelValueProblems(value, field) : []),
+  ]);
 }
 
 export function qualifiedNameProblems(key: string, field: string): readonly SpecProblem[] {
