@@ -54,7 +54,7 @@ async function restore(
   };
   const deps = {
     kube,
-    databases: { getLastDatabase: async () => database },
+    databases: { getLastDatabase: async () => database, isArchiveHidden: async () => false },
     recovery: { listUnknown: async () => [] },
     namespaceAdmission: () => null,
   };

@@ -3,7 +3,7 @@
  * its annotations, because it has the team's data. So the chart also lists all its teams'
  * namespaces in a ConfigMap, the roster, which each Namespace names.
  */
-import { configMaps, findObject, isDenied, type KubeClient } from '@windlass/kube';
+import { configMaps, findObject, type KubeClient, KubeError } from '@windlass/kube';
 import { type ConfigMap, getChangedAtMs, type KubeObject } from '@windlass/kube-model';
 
 const rosterAnnotation = 'windlass.dev/roster';
@@ -28,7 +28,8 @@ export async function findRemovedTeams(
     const [, namespace, name] = /^([a-z\d-]+)\/([a-z\d.-]+)$/.exec(reference) ?? [];
     if (namespace === undefined || name === undefined) continue;
     const roster = await findObject(kube, configMaps, { namespace, name, signal }).catch(
-      (error: unknown) => (isDenied(error) ? null : Promise.reject(error)),
+      (error: unknown) =>
+        error instanceof KubeError && error.status === 403 ? null : Promise.reject(error),
     );
     for (const each of group)
       if (roster !== null && isRemoved(each, roster, Date.now())) removed.add(each.metadata.name);

@@ -120,7 +120,8 @@ function makePlan(
   { failures, markedStatus = 'done', rejection }: Options,
 ) {
   function toResult(read: Read) {
-    if (read.verb === 'dry-run') return ok(rejection ?? null);
+    if (read.verb === 'dry-run')
+      return rejection ? fail({ kind: 'rejected' as const, message: rejection }) : ok(null);
     const kind = failures?.[describeRead(read)];
     return kind === undefined
       ? ok(answer(read, objects, markedStatus))

@@ -34,7 +34,7 @@ describe('synchronous replication', () => {
     [{ replicas: 3, config: { synchronous_commit: 'off' } }, undefined, false],
   ])('of a new database with %j and the rejection %s is %s', (spec, rejection, isOn) => {
     const options = { wasCreated: false, ...(rejection && { rejection }) };
-    const checked = check(toDatabase(spec), buildOperation('create'), {}, options);
+    const checked = check(toDatabase(spec), buildOperation('create'), { clusters: [] }, options);
     expect(checked.spec?.synchronous).toBe(isOn);
     expect(JSON.stringify(checked.created).includes('failoverQuorum')).toBe(isOn);
   });
