@@ -22,7 +22,7 @@ export async function printDryRun(
   const valid = dryRun.documents.filter(
     ({ problems, result }) => problems.length === 0 && result !== null,
   );
-  noteFindings(session, documents, valid);
+  noteFindings(session, valid);
   const views: View[] = [];
   const paused: Failure[] = [];
   for (const checked of valid) {

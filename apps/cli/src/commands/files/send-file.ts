@@ -4,7 +4,7 @@ import { formatNames, newUuid } from '@windlass/base';
 import { formatIdentifier, shortName } from '@windlass/team-model';
 import { Failure, throwIfAny } from '../../failure.ts';
 import type { Session } from '../../session.ts';
-import { type Document, deploymentBody } from '../../text/documents.ts';
+import type { Document } from '../../text/documents.ts';
 import type { AppliedFile } from '../../text/file-progress.ts';
 import { formatSteps } from '../../text/next-steps.ts';
 import { toRejection } from '../deployments/deployments.ts';
@@ -87,24 +87,17 @@ export async function sendFile(
     session.out.note(
       'warning: The files were not checked first, because the cluster is unavailable or busy.',
     );
-  noteFindings(session, documents, file.documents);
+  noteFindings(session, file.documents);
   return file;
 }
 
 type Findings = Pick<
   AppliedFile['documents'][number],
-  'index' | 'kind' | 'name' | 'warnings' | 'suspendedJobs'
+  'kind' | 'name' | 'warnings' | 'suspendedJobs'
 >;
 
-export function noteFindings(
-  session: Session,
-  documents: readonly Document[],
-  found: readonly Findings[],
-): void {
-  for (const { index, kind, name, warnings } of found) {
-    if (kind === 'database') session.warn(name, warnings, kind);
-    else session.warn(name, [...warnings, ...suggestProbe(documents[index]?.body ?? {})]);
-  }
+export function noteFindings(session: Session, found: readonly Findings[]): void {
+  for (const { kind, name, warnings } of found) session.warn(name, warnings, kind);
   const jobs = found.flatMap(({ name, suspendedJobs = [] }) =>
     suspendedJobs.map((job) => `${shortName(name)}/${job}`),
   );
@@ -112,16 +105,6 @@ export function noteFindings(
   session.out.note(
     `Cron jobs are suspended in a preview: ${formatNames(jobs)}. To run them on their schedule, use preview up with --run-jobs.`,
   );
-}
-
-/** Only for `apply`, because the other commands can't add a probe. */
-function suggestProbe(body: Document['body']) {
-  const spec = deploymentBody(body);
-  const port = spec.service?.ports.find(({ protocol = 'TCP' }) => protocol === 'TCP');
-  if (!port || [spec, ...(spec.containers ?? [])].some((each) => each.readinessProbe)) return [];
-  const line = `readinessProbe: { tcpSocket: { port: ${port.targetPort ?? port.port} } }`;
-  const message = `Without a readiness probe, pods that crash can replace all healthy ones. Add this line: ${line}`;
-  return [{ message }];
 }
 
 export function noteLeftovers(
