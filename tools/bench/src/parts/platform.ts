@@ -83,6 +83,8 @@ export async function startPlatform({
         NATS_URL: nats.url,
         KUBECONFIG: kubernetes.kubeconfigPath,
         LOG_LEVEL: 'warn',
+        // As in the peers' manifests.
+        DEFAULT_MIN_READY_SECONDS: '0',
         ...env,
       });
       apps.push(running);
