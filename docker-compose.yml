@@ -147,7 +147,7 @@ services:
     image: postgres:17.6-bookworm
     environment:
       POSTGRES_USER: windlass
-      POSTGRES_DB: windlass${WINDLASS_KUBECONFIG:+_own}?sslmode=disable
+      POSTGRES_DB: windlass${WINDLASS_KUBECONFIG:+_own}
       # No port is published, so only containers of this network can connect.
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:-windlass}
     volumes:

@@ -130,6 +130,14 @@ describe('docker-compose.yml', () => {
     expect(url).not.toBe(migrations?.['DATABASE_URL']);
   });
 
+  it('connects to the database that the server creates, with a choice of sslmode', () => {
+    const { pathname, search } = new URL(
+      compose.services['app']?.environment?.['DATABASE_URL'] ?? '',
+    );
+    expect(pathname).toBe(`/${compose.services['postgresql']?.environment?.['POSTGRES_DB']}`);
+    expect(search).toBe('?sslmode=disable');
+  });
+
   it('ignores KUBECONFIG', () => {
     expect(readCompose({ KUBECONFIG: '/production' })).toEqual(compose);
   });

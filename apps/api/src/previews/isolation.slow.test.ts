@@ -41,6 +41,12 @@ async function replace(preview: LentPreview): Promise<LentPreview> {
   return lendNamespace(api, preview.namespace, 'successor');
 }
 
+it("audits an admin's change in a preview as an admin's", async () => {
+  await send(await open('audited-1', 'one'), 'PUT deployments/web.audited-1', { image }, 'root');
+  const { body } = await send({}, 'GET audit?namespace=audited-1', undefined, 'root');
+  expect(body.items[0]).toMatchObject({ userId: 'root', role: 'admin' });
+});
+
 describe('an event stream', () => {
   async function follow({ headers }: LentPreview, query = '') {
     const client = await openSse(`${api.url}/api/v1/events${query}`, 'ada', headers);

@@ -248,14 +248,6 @@ it('rejects a stale ID on every route, even if the successor has the same name',
   expect(await attempt(successor, `POST deployments/${resources.name}/restart`)).toBe(202);
 });
 
-it("audits an admin's change in a preview as an admin's", async () => {
-  await addPool('audited');
-  const preview = await open('audited/one');
-  await send(preview, 'PUT deployments/by-admin', { image }, 'root');
-  const { body } = await send(null, `GET audit?namespace=${preview.namespace}`, undefined, 'root');
-  expect(body.items[0]).toMatchObject({ userId: 'root', role: 'admin' });
-});
-
 it.each([
   ['ada', 'default'],
   ['root', 'prod'],

@@ -103,12 +103,6 @@ function toDocument({ value, unset }: Item, location: string): Document | Failur
 }
 
 /** Only changes the type. The API checks the fields, and reports each invalid one. */
-export function deploymentBody(body: object): Schemas['PutDeploymentRequest'] {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the API checks it
-  return body as Schemas['PutDeploymentRequest'];
-}
-
-/** Like `deploymentBody`, for a database. */
 export function databaseBody(body: object): Schemas['PutDatabase'] {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the API checks it
   return body as Schemas['PutDatabase'];

@@ -119,11 +119,8 @@ async function readProgress(
 ): Promise<string> {
   const live = await bodyOf(api.GET('/api/v1/deployments/{id}', { ...withId(identifier), signal }));
   if (live.revision >= revision) {
-    const isPending = ({ code }: { code: string }) => code.endsWith('-pending');
-    warn(
-      identifier,
-      live.warnings.filter((each) => !isPending(each)),
-    );
+    const lasting = live.warnings.filter(({ code }) => !code.endsWith('-pending'));
+    warn(identifier, lasting);
     const route = live.warnings.find(({ code }) => code === 'route-pending');
     return live.health === 'Healthy' && route ? route.message : live.healthMessage;
   }

@@ -1,7 +1,8 @@
 /** When `synchronous` is the default, and what it needs from the rest of the spec. See docs/reference/databases.md. */
 import type { SpecProblem } from '@windlass/base';
-import type { SpecChange } from './operations.ts';
 import type { DatabaseSpec } from './types.ts';
+
+type Change = Partial<DatabaseSpec>;
 
 /** With two, each restart of the only standby would block all writes. */
 export const synchronousReplicasMin = 3;
@@ -35,7 +36,7 @@ export function wantsSynchronous(spec: DatabaseSpec): boolean {
 }
 
 /** A value that Windlass has chosen never blocks scaling down. Returns the same change if it doesn't apply. */
-export function endDefaultSynchronous(spec: DatabaseSpec, change: SpecChange): SpecChange {
+export function endDefaultSynchronous(spec: DatabaseSpec, change: Change): Change {
   const isDefault = spec.synchronous && spec.synchronousByDefault && !('synchronous' in change);
   const ends = isDefault && (change.replicas ?? synchronousReplicasMin) < synchronousReplicasMin;
   return ends ? { ...change, synchronous: false, synchronousByDefault: true } : change;
@@ -49,10 +50,10 @@ export function checkTwoReplicas(spec: DatabaseSpec): readonly SpecProblem[] {
 }
 
 /** Only checks the rules that the change affects, because an adopted database may have two replicas. */
-export function checkSynchronous(spec: DatabaseSpec, change: SpecChange): readonly SpecProblem[] {
+export function checkSynchronous(spec: DatabaseSpec, change: Change): readonly SpecProblem[] {
   const { synchronous, replicas, config } = { ...spec, ...endDefaultSynchronous(spec, change) };
   if (!synchronous) return [];
-  const affects = (field: keyof SpecChange) => field in change || 'synchronous' in change;
+  const affects = (field: keyof Change) => field in change || 'synchronous' in change;
   const problems: SpecProblem[] = [];
   if (affects('replicas') && replicas < synchronousReplicasMin) {
     problems.push({

@@ -29,7 +29,7 @@ function change(before: Running, patch: object, options: Options = {}): Running 
   assert(plan.kind === 'calls', 'the change has no obstacle');
   return {
     spec,
-    deployment: live(toMergedDeployment(before.deployment, plan.calls)) as Deployment,
+    deployment: live(toMergedDeployment(before.deployment, plan.calls)),
   };
 }
 
@@ -97,10 +97,7 @@ describe('the default probe', () => {
     const created = change(nothing, { service });
     const containers = [{ ...listContainers(created)[0], readinessProbe: own }];
     const deployment = live(created.deployment, { spec: { template: { spec: { containers } } } });
-    const updated = change(
-      { ...created, deployment: deployment as Deployment },
-      { image: 'web:2' },
-    );
+    const updated = change({ ...created, deployment }, { image: 'web:2' });
     expect(listContainers(updated)[0]?.readinessProbe).toEqual(own);
   });
 });

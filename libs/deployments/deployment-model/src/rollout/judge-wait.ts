@@ -177,13 +177,16 @@ export function judgeRollout(facts: RolloutFacts, nowMs: number): WaitVerdict {
 
 /** Null unless the requests for ready pods fail, or may not arrive yet. */
 function judgeServing({ warnings }: ObservedRollout): WaitVerdict | null {
-  const toMessage = ({ message }: Warning) => message.replace(/\.$/, '');
   const critical = warnings.find(({ severity }) => severity === 'critical');
   if (critical !== undefined) return { outcome: WaitOutcome.Drifted, message: toMessage(critical) };
   const pending = warnings.find(({ code }) => code === 'route-pending');
   return pending === undefined
     ? null
     : { outcome: null, message: toMessage(pending), hasHealth: true };
+}
+
+function toMessage({ message }: Warning): string {
+  return message.replace(/\.$/, '');
 }
 
 function superseded(message: string): WaitVerdict {

@@ -12,8 +12,6 @@ export function judgeCalls(
   before: readonly number[],
   after: readonly number[],
 ): Finding[] {
-  const reaches = (ports: readonly number[], { port }: IncomingCall) =>
-    port === null ? ports.length > 0 : ports.includes(port);
   const broken = calls.filter((call) => reaches(before, call) && !reaches(after, call));
   return broken.map(({ caller, service, port, place }) => {
     const address = port === null ? service : `${service}:${port}`;
@@ -26,4 +24,8 @@ export function judgeCalls(
       risk: 'broken-caller',
     };
   });
+}
+
+function reaches(ports: readonly number[], { port }: IncomingCall): boolean {
+  return port === null ? ports.length > 0 : ports.includes(port);
 }
