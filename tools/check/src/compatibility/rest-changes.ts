@@ -34,8 +34,7 @@ export function findUnannounced(changes: readonly RestChange[], changelogs: Chan
   return changes.filter(isBreaking).flatMap(({ operation = '', path = '', text }) => {
     const route = `${operation} ${path}`;
     if ([route, ...listFields(text)].some((name) => announced.has(name))) return [];
-    const example = `- **Breaking:** \`${route}\` …. What to do instead.`;
-    return `${route}: ${text}. Undo that, or add its upgrade step to CHANGELOG.md: ${example}`;
+    return `${route}: ${text}. Undo that, or add an entry to CHANGELOG.md that starts with "- **Breaking:**". Its first sentence must name the route or the field in backticks, and its second must give the upgrade step.`;
   });
 }
 
