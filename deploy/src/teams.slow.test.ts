@@ -59,6 +59,7 @@ describe('an entry', () => {
         'windlass.dev/reserved-secrets': '["wildcard-*"]',
         'windlass.dev/unreserved-secrets': '["web-windlass-tls"]',
         'windlass.dev/waived-boundaries': '',
+        'windlass.dev/roster': 'windlass/windlass-teams',
       },
     });
   });
@@ -82,13 +83,32 @@ describe('an entry', () => {
   });
 
   it('declares the boundaries that it turns off', () => {
-    const kinds = listIn('true').map(({ kind }) => kind);
-    expect(kinds).toEqual(['Namespace', 'RoleBinding', 'RoleBinding']);
+    const specs = ['ResourceQuota', 'LimitRange'].map((kind) => find(kind, 'true').spec);
+    expect(specs).toEqual([{ hard: {} }, { limits: [] }]);
+    expect(find('NetworkPolicy', 'true').spec?.podSelector).toEqual({
+      matchLabels: { 'windlass.dev/waived': 'network-policy' },
+    });
     const { labels, annotations } = find('Namespace', 'true').metadata;
     expect(labels?.['pod-security.kubernetes.io/enforce']).toBeUndefined();
     expect(annotations?.['windlass.dev/waived-boundaries']).toBe(
       'network-policy,pod-security,quota',
     );
+  });
+
+  it('is listed in the roster, and keeps its boundaries when it is pruned', () => {
+    const roster = objects.find(
+      ({ kind, metadata }) => kind === 'ConfigMap' && metadata.name === 'windlass-teams',
+    );
+    expect(Object.keys(roster?.data ?? {})).toEqual(['123', 'pr-1', 'pr-2', 'shop', 'true']);
+    const kept = listIn('shop').filter(({ metadata }) =>
+      metadata.annotations?.['argocd.argoproj.io/sync-options']?.includes('Prune=false'),
+    );
+    expect(kept.map(({ kind }) => kind).toSorted()).toEqual([
+      'LimitRange',
+      'Namespace',
+      'NetworkPolicy',
+      'ResourceQuota',
+    ]);
   });
 
   it('admits its own pods, `allowFrom`, and namespaces in which no user can deploy', () => {
@@ -127,10 +147,9 @@ describe('an entry', () => {
   });
 
   it('changes no other object, so that no pod restarts', async () => {
-    const others = objects.filter(
-      ({ metadata }) => metadata.labels?.['app.kubernetes.io/name'] !== 'windlass-team',
-    );
-    expect(others).toEqual(await render('platform', { set }));
+    const listOthers = (all: readonly Manifest[]) =>
+      all.filter(({ metadata }) => metadata.labels?.['app.kubernetes.io/name'] !== 'windlass-team');
+    expect(listOthers(objects)).toEqual(listOthers(await render('platform', { set })));
   });
 });
 
@@ -245,7 +264,11 @@ it.for(helmNames)('%s never deletes a namespace', { timeout: 400_000 }, async (h
   await followAdvice(upgrade(), 'still has members');
   await upgrade();
   await expectKept(undefined);
-  expect(await listBoundaries()).toBe('');
+  expect((await listBoundaries()).match(/^\w+/gm)).toEqual([
+    'resourcequota',
+    'limitrange',
+    'networkpolicy',
+  ]);
 
   await upgrade(entry);
   await runHelm('rollback', 'windlass');

@@ -64,6 +64,7 @@ describe.runIf(manifests.length > 0)('the Deployment in PUBLIC_MANIFESTS', () =>
       RATE_LIMIT_MAX: '0',
       // An adopted Deployment keeps annotations such as those of Istio, but a copy needs permission.
       METADATA_ALLOW_LIST: '*',
+      DEFAULT_MIN_READY_SECONDS: '15',
     });
     await eventually(async () => (await windlass('whoami')).stdout.includes(target));
   });
@@ -98,15 +99,22 @@ describe.runIf(manifests.length > 0)('the Deployment in PUBLIC_MANIFESTS', () =>
 
     const image = 'example.com/other:2';
     await windlass('apply -f -', { ...document, image });
-    const updated = structuredClone(original);
+    const updated = withDefaults(original);
     updated.template.spec.containers.at(-1).image = image;
     expect(await getSpec(source, name)).toEqual(updated);
     await windlass(`rollback ${name} 1`);
-    expect(await getSpec(source, name)).toEqual(original);
+    expect((await getSpec(source, name)).template).toEqual(original.template);
+
+    // The manifests have no Services. One for a declared port needs no flag.
+    const [declared] = original.template.spec.containers.flatMap(({ ports = [] }: Json) => ports);
+    const ports = [{ port: 80, targetPort: declared?.containerPort, protocol: declared?.protocol }];
+    if (declared) await windlass('apply --dry-run -f -', { ...document, service: { ports } });
 
     await windlass('apply -f -', { ...document, deployment: `${name}-copy`, namespace: target });
     const copy = await getSpec(target, `${name}-copy`);
-    expect(toComparable(copy, `${name}-copy`)).toEqual(toComparable(original, container));
+    expect(toComparable(copy, `${name}-copy`)).toEqual(
+      toComparable(withDefaults(original), container),
+    );
     // A Service can select any label. So each one survives, or the export warns about it.
     for (const kind of ['labels', 'annotations']) {
       for (const [key, value] of Object.entries(original.template.metadata[kind] ?? {})) {
@@ -117,6 +125,18 @@ describe.runIf(manifests.length > 0)('the Deployment in PUBLIC_MANIFESTS', () =>
     }
   });
 });
+
+/** What new pods get in a team's namespace. */
+function withDefaults(original: Json): Json {
+  const spec = structuredClone(original);
+  const { metadata, spec: pod } = spec.template;
+  for (const each of [...pod.containers, ...(pod.initContainers ?? [])])
+    each.imagePullPolicy = 'Always';
+  for (const { image } of pod.volumes ?? []) if (image) image.pullPolicy = 'Always';
+  metadata.annotations = { ...metadata.annotations, 'windlass.dev/defaults': 'imagePullPolicy' };
+  spec.minReadySeconds ??= Math.min(15, Math.floor(spec.progressDeadlineSeconds / 2));
+  return spec;
+}
 
 /** Without what Windlass decides for a Deployment that it creates. */
 function toComparable({ selector: _selector, template, ...spec }: Json, mainName: string): object {

@@ -34,7 +34,11 @@ export type Session = {
   /** From --accept-risk: the query of each change of a deployment. */
   readonly risk: { readonly acceptRisk?: 'all' | 'broken-caller' };
   /** Prints each warning once, although the dry run and the rollout both report it. */
-  readonly warn: (name: string, warnings?: readonly Warning[], kind?: 'deployment' | 'database') => void;
+  readonly warn: (
+    name: string,
+    warnings?: readonly Warning[],
+    kind?: 'deployment' | 'database',
+  ) => void;
   /** Separate from `io.stdout`, which would strip the escape sequence. */
   readonly clearScreen: () => void;
 };

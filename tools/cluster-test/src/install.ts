@@ -49,6 +49,7 @@ export function runDocumented(
     'version=0.1.0': `version=${settings.version}`,
     'windlass:password@postgres.example.com': 'windlass:windlass@postgres.dep-manager',
     'other-password@postgres.example.com': 'windlass-apps@postgres.dep-manager',
+    'sslmode=verify-full': 'sslmode=disable',
     'nats.example.com': 'nats.dep-manager',
     ...options.replace,
   };

@@ -88,6 +88,14 @@ function hasMovedHost({ before, after }: Effect): boolean {
   return keepsHost && isMoved && after.ports.existing.includes(old);
 }
 
+function listWrongPorts({ before, after }: Effect): Fault[] {
+  return after.ports.unknown.flatMap((port) => {
+    const isNew = !before.ports.targets.includes(port);
+    const isDropped = before.ports.declared.includes(port) && after.ports.declared.length > 0;
+    return unless(!isNew && !isDropped, 'port', `no pod has the port ${port}`);
+  });
+}
+
 /** What needs a warning. */
 function listHarm(effect: Effect): Fault[] {
   const { before, after } = effect;
@@ -100,11 +108,7 @@ function listHarm(effect: Effect): Fault[] {
     ...listNewClaims(effect).flatMap((name) =>
       unless(name === after.claim, 'claim', `nothing mounts ${name}`),
     ),
-    ...after.ports.unknown.flatMap((port) => {
-      const isNew = !before.ports.targets.includes(port);
-      const isDropped = before.ports.declared.includes(port) && after.ports.declared.length > 0;
-      return unless(!isNew && !isDropped, 'port', `no pod has the port ${port}`);
-    }),
+    ...listWrongPorts(effect),
     ...before.hosts.flatMap((host) =>
       unless(after.hosts.includes(host), 'host', `${host} is gone`),
     ),
@@ -174,6 +178,10 @@ export function expectTrueRisks(effect: Effect, known: Known, refused: readonly 
     'port-swap': {
       must: swapsPort && !known.isDamaged,
       may: swapsPort || Boolean(known.isDamaged),
+    },
+    'wrong-port': {
+      must: listWrongPorts(effect).length > 0 && !isRollback && !known.isDamaged,
+      may: after.ports.unknown.length > 0 || after.listsOtherPort || Boolean(known.isDamaged),
     },
     'data-loss': {
       must: hasEmptiedClaim(effect),

@@ -22,7 +22,7 @@ export type Verdict = {
 };
 
 export const listRisks = (text: string) =>
-  ['data-loss', 'data-swap', 'host-swap', 'outage', 'port-swap'].filter((risk) =>
+  ['data-loss', 'data-swap', 'host-swap', 'outage', 'port-swap', 'wrong-port'].filter((risk) =>
     new RegExp(`acceptRisk=[\\w,-]*${risk}`).test(text),
   );
 
