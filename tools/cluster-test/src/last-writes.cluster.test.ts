@@ -46,9 +46,10 @@ it('makes three replicas synchronous, and scales them down again', async () => {
 it('restores the row that was written right before the deletion', async () => {
   const [database, copy] = [`orders.${namespace}`, `copy.${namespace}`];
   const windlass = await createWithRow(database);
-  expect(await windlass.succeed('get', 'databases', '-n', namespace)).toMatch(
-    /orders .* \d+ ?(?:s|min) ago/,
-  );
+  // The reconciler's next run would take up to five minutes.
+  await expect
+    .poll(() => windlass.succeed('get', 'databases', '-n', namespace), { timeout: 30_000 })
+    .toMatch(/orders .* \d+ ?(?:s|min) ago/);
   await windlass.succeed('db', 'delete', database, '--delete-data', '--yes');
   await windlass.succeed('db', 'restore', database, copy);
   expect(await query(copy, 'SELECT n FROM numbers')).toBe('42');
