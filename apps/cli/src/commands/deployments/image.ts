@@ -63,7 +63,7 @@ export function suggestRestart({ out, endpoint }: Session, changes: readonly Cha
     );
   if (commands.length === 0) return;
   out.note(
-    `If you pushed the same tag again, run \`${commands.join('`, `')}\`. Pods only pull it with imagePullPolicy: Always.`,
+    `If you pushed the same tag again, run \`${commands.join('`, `')}\`. That needs imagePullPolicy: Always, which is the default in a team's namespace.`,
   );
 }
 

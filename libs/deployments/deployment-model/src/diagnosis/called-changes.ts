@@ -1,6 +1,6 @@
 /** A deployment can fail because one that it calls has changed, while its own pods stay ready. */
 import { type Diagnosis, formatSince } from '@windlass/diagnosis';
-import { shortName } from '@windlass/team-model';
+import { shortenUserName, shortName } from '@windlass/team-model';
 import { listCalls } from '../spec/calls.ts';
 import { describeRevision } from '../spec/index.ts';
 import type { DeploymentDetails, NeighborRevision } from './types.ts';
@@ -36,5 +36,5 @@ function describeChange(revision: NeighborRevision, nowMs: number): string {
   const { identifier, operation, previousSpec, spec, restartCause, createdBy } = revision;
   const change = describeRevision(operation, previousSpec, spec, restartCause);
   const age = formatSince(revision.createdAt, nowMs);
-  return `It calls ${shortName(identifier)}, which ${createdBy} changed ${age} ago (revision ${revision.revision}: ${change})`;
+  return `It calls ${shortName(identifier)}, which ${shortenUserName(createdBy)} changed ${age} ago (revision ${revision.revision}: ${change})`;
 }

@@ -1,5 +1,6 @@
 /** Explains a deployment that lacks its part of a file, because a later change has overtaken it. */
 import { type Finding, formatSince } from '@windlass/diagnosis';
+import { shortenUserName } from '@windlass/team-model';
 import { findChangeProblem } from './problems.ts';
 import type { DeploymentDetails } from './types.ts';
 
@@ -11,7 +12,7 @@ export function explainUnfinishedFile(details: DeploymentDetails, nowMs: number)
   const since = new Date(sinceMs);
   const later = revisions.find((each) => each.revision === revision + 1);
   const cause =
-    later === undefined ? '' : ` (${later.operation.toLowerCase()} by ${later.createdBy})`;
+    later === undefined ? '' : ` (${later.operation.toLowerCase()} by ${shortenUserName(later.createdBy)})`;
   return {
     severity: 'warning',
     state: 'change-failed',
