@@ -12,7 +12,9 @@ export function explainUnfinishedFile(details: DeploymentDetails, nowMs: number)
   const since = new Date(sinceMs);
   const later = revisions.find((each) => each.revision === revision + 1);
   const cause =
-    later === undefined ? '' : ` (${later.operation.toLowerCase()} by ${shortenUserName(later.createdBy)})`;
+    later === undefined
+      ? ''
+      : ` (${later.operation.toLowerCase()} by ${shortenUserName(later.createdBy)})`;
   return {
     severity: 'warning',
     state: 'change-failed',

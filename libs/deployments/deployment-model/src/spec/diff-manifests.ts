@@ -27,6 +27,7 @@ const ignoredPaths: ReadonlySet<string> = new Set([
   'metadata.annotations["windlass.dev/revision"]',
   'metadata.annotations["windlass.dev/request"]',
   'metadata.annotations["windlass.dev/installation"]',
+  'metadata.annotations["windlass.dev/min-ready-seconds"]',
 ]);
 
 /**
