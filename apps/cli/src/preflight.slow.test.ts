@@ -269,14 +269,14 @@ it('follows a database through another key and name', async () => {
   expect(await run('rollback keys --dry-run')).toMatch(silent);
 });
 
-it('suggests a probe only in apply, and reports a certificate while it is missing', async () => {
+it('needs no probe in the file, and reports a certificate while it is missing', async () => {
   const host = 'door.preflight.test';
   const { certificate: cert, key } = await (await testAuthority('test')).issue(host, [host]);
   const secret = { metadata: { name: 'door' }, stringData: { 'tls.crt': cert, 'tls.key': key } };
   await send('POST', '/secrets', secret);
   const exposed = { service: { ports: [{ port: 81 }] }, ingress: { host, tlsSecret: 'door' } };
-  expect(await apply([{ deployment: 'door', ...exposed, readinessProbe: undefined }])).toContain(
-    'readinessProbe: { tcpSocket: { port: 81 } }',
+  expect(await apply([{ deployment: 'door', ...exposed, readinessProbe: undefined }])).toMatch(
+    silent,
   );
   expect(await run('scale door 2')).toMatch(silent);
   await send('DELETE', '/secrets/door');
@@ -361,9 +361,10 @@ it('moves a host to another port only if asked, and says if a rollback leaves it
   expect(await run('rollback till 1')).toMatch(/^0 (?!.*stays on)/s);
 });
 
-it('warns once about an unknown target, and keeps that in the status until it is corrected', async () => {
+it('rejects an unknown target, and keeps an accepted one in the status until it is corrected', async () => {
   const targeting = (port: number) => [{ deployment: 'deaf', service: { ports: [{ port }] } }];
-  expect(await apply(targeting(81))).toMatch(/^0 .*warning: .*port 81/s);
+  expect(await apply(targeting(81))).toMatch(/^3 .*port 81.*acceptRisk=wrong-port/s);
+  expect(await apply(targeting(81), '--accept-risk')).toMatch(/^0 .*warning: .*port 81/s);
   expect(await run('scale deaf 2')).toMatch(silent);
   expect(await run('why deaf')).toContain('requests to port 81');
   expect(await apply(targeting(80))).toMatch(silent);

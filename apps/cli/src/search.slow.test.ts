@@ -46,7 +46,14 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { startPod } from './testing/pod.ts';
 import { type Admission, startWebhook } from './testing/search/admission.ts';
 import { setCertificate } from './testing/search/certificates.ts';
-import { apply, type Model, type Step, type World, windlass } from './testing/search/checks.ts';
+import {
+  applyLine,
+  type Model,
+  type Step,
+  toDocument,
+  type World,
+  windlass,
+} from './testing/search/checks.ts';
 import {
   anyDocumentStep,
   knownDocumentSteps,
@@ -193,7 +200,7 @@ async function runSteps(
     await setQuota(model, world, null);
     const last = model.file ?? first;
     await applyFile(model, world, last);
-    await apply(twin, last);
+    await windlass(twin, `${applyLine} --accept-risk`, toDocument(twin, last));
     expect(await readComparable(world), 'check 2: the same file gives the same objects').toEqual(
       await readComparable(twin),
     );

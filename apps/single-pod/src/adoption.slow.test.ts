@@ -204,7 +204,8 @@ describe('a Deployment created with kubectl', { timeout: 240_000 }, () => {
   });
 
   it('gets a Service with its own selector, which stays after unadopt', async () => {
-    await rollOut('PUT', 'shop', { ...saved('web.json'), service: { ports: [{ port: 80 }] } });
+    const service = { ports: [{ port: 80, targetPort: 8080 }] };
+    await rollOut('PUT', 'shop', { ...saved('web.json'), service });
     await call('POST', 'shop/unadopt?wait=applied');
     expect(await deployment()).toEqual(original);
     const { metadata, spec } = JSON.parse(await kubectl('get service shop -o json'));

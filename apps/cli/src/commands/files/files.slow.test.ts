@@ -29,9 +29,9 @@ it('reports all documents and files that cannot be read', async () => {
 
 it('suggests --set if a rejected field still has a placeholder', async () => {
   const api = await standIn([rejectedFile(0, { code: 'validation-failed', field: 'env[0].name' })]);
-  const file = `{deployment: a, env: [{name: "\${KEY}", value: "\${HOME}"}]}`;
+  const file = `{deployment: a, env: [{name: "\${KEY}", value: "\${home}"}]}`;
   const { stderr } = await runWindlass('apply -f -', api.env, file);
-  expect(stderr).toMatch(/^warning: .*add --set HOME=VALUE/);
+  expect(stderr).toMatch(/^warning: .*add --set home=VALUE/);
   expect(stderr).toMatch(/add --set KEY=VALUE.\n$/);
 });
 

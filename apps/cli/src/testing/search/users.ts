@@ -110,7 +110,7 @@ const patch = ([field, fields]: [(typeof patched)[number], Fields]) =>
     );
     const { requestId } = await readReported(world);
     const snapshot = await readSnapshot(world);
-    const path = `requests/${requestId}?wait=rollout&acceptRisk=port-swap`;
+    const path = `requests/${requestId}?wait=rollout&acceptRisk=port-swap,wrong-port`;
     const response = await callApi(world, path, body);
     const warnings = JSON.stringify(response.waited?.warnings);
     if (!model.hasExported) expectAdditions(snapshot, await readSnapshot(world), warnings);
