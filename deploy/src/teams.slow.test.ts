@@ -259,6 +259,16 @@ it.for(helmNames)('%s never deletes a namespace', { timeout: 400_000 }, async (h
   const requests = await eventually(() => kubectl(create, { items: [pod] }));
   expect(JSON.parse(requests)).toEqual({ cpu: '50m', memory: '16Mi' });
 
+  await upgrade(entry, `--set=teams.${team}.quota=false,teams.${team}.networkPolicy=false`);
+  const readLimits = [
+    'get',
+    'quota,limits',
+    '-n',
+    team,
+    '-o=jsonpath={..spec.hard}{..defaultRequest}',
+  ];
+  expect(await kubectl(readLimits)).toBe('');
+
   await kubectl(['annotate', 'namespace', team, 'helm.sh/resource-policy-']);
   await followAdvice(upgrade(), 'has lost the annotation');
   await followAdvice(upgrade(), 'still has members');

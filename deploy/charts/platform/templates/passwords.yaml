@@ -1,6 +1,7 @@
 {{- /*
-Creates the Secrets of the bundled servers, unless they exist, and adds `sslmode` to a URL without it. They aren't part of the release, so neither Helm nor
-Argo CD changes or deletes them. The pod has the image and the placement of the migrations.
+Creates the Secrets of the bundled servers, unless they exist, and adds `sslmode` to a URL without it.
+They aren't part of the release, so neither Helm nor Argo CD changes or deletes them.
+The pod has the image and the placement of the migrations.
 */ -}}
 {{- if include "windlass-platform.bundledServers" . -}}
 {{- $part := include "windlass-platform.part" (list . "windlass-passwords" (merge (pick .Values.migrations "commonLabels") .Values.passwords)) | fromJson -}}
@@ -13,7 +14,9 @@ kind: Role
 {{ include "windlass-platform.hookMetadata" (list $part "0") }}
 rules:
   - {apiGroups: [""], resources: [secrets], verbs: [create]}
+  {{- if not .Values.global.databaseSecret }}
   - {apiGroups: [""], resources: [secrets], resourceNames: [windlass-bundled-postgres, windlass-bundled-postgres-apps], verbs: [get, patch]}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

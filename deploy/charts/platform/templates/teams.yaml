@@ -79,7 +79,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role
 {{- end }}
 
 {{- $hard := deepCopy $.Values.teamQuota }}
-{{- range $resource, $amount := $entry.quota }}
+{{- range $resource, $amount := default dict $entry.quota }}
 {{- $_ := set $hard $resource $amount }}
 {{- end }}
 ---
