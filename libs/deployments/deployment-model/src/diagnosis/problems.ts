@@ -185,11 +185,13 @@ export function listDriftProblems({ deployment }: DeploymentFacts): DriftProblem
 
 export type LastingWarning = Warning & Pick<DriftProblem, 'severity' | 'since'>;
 
+/** What is pending only becomes a problem when it is overdue. */
+const pendingCodes: ReadonlySet<string | undefined> = new Set(['route-pending', 'still-pending']);
+
 /** The findings of the preflight check whose cause still lasts. They don't affect the health. */
 export function listWarnings({ deployment }: DeploymentFacts): LastingWarning[] {
   if (deployment === null || goneHealths.includes(deployment.health)) return [];
-  // What is pending only becomes a problem when it is overdue.
-  const problems = deployment.warnings?.filter(({ code }) => !code.endsWith('-pending')) ?? [];
+  const problems = deployment.warnings?.filter(({ code }) => !pendingCodes.has(code)) ?? [];
   return problems.map((each) => ({
     ...each,
     severity: each.severity ?? 'warning',
