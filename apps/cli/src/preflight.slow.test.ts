@@ -371,6 +371,18 @@ it('rejects an unknown target, and keeps an accepted one in the status until it 
   expect(await run('why deaf')).not.toContain('requests to port 81');
 });
 
+it('accepts the risk of a creation that is no part of a file', async () => {
+  const query = 'acceptRisk=wrong-port&wait=applied&timeoutSeconds=120';
+  const ports = { ports: [{ containerPort: 80 }], service: { ports: [{ port: 81 }] } };
+  const response = await fetch(`${url}/api/v1/deployments/mute.${namespace}?${query}`, {
+    method: 'PUT',
+    headers: { 'x-user-id': 'ada', 'content-type': 'application/json' },
+    body: JSON.stringify({ image: 'shop:1', ...ports }),
+  });
+  expect(await response.json()).toMatchObject({ status: 'SUCCESS' });
+  expect(await run('delete mute --yes')).toMatch(/^0 /);
+});
+
 it('refuses to stop the only pod for a misspelt storage class', async () => {
   const volumeClaims = [{ name: 'disk', size: '1Gi', storageClassName: 'misspelt' }];
   const volumes = [

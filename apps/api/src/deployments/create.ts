@@ -55,11 +55,11 @@ async function isKeyUsed(
 /** @param tx that of a file, whose earlier documents may have created its databases */
 export async function checkCreation(
   deps: DeploymentDeps,
-  command: Pick<Command, 'caller'>,
+  command: Pick<Command, 'caller' | 'acceptedRisk'>,
   { identifier, namespace: inBody, ...fields }: CreateBody,
   tx?: Transaction,
 ): Promise<Creation> {
-  const { caller } = command;
+  const { caller, acceptedRisk } = command;
   const namespace = chooseNamespace(identifier, inBody) ?? deps.defaultNamespace;
   const replicas = fields.replicas ?? fields.autoscale?.min ?? replicasDefault;
   const withDefaults = await suspendJobsInPreview(
@@ -86,7 +86,7 @@ export async function checkCreation(
     deps.admission(spec, { identifier }, context) ??
     // A Service with the name of a halted database would get its clients' passwords.
     (owners.has(name) ? identifierTaken(null) : null);
-  const creation = { identifier, namespace, spec, rejection };
+  const creation = { identifier, namespace, spec, acceptedRisk, rejection };
   // Without a check, it can share a statement with other creations.
   if (spec.ingress === undefined) return creation;
   return {
@@ -106,7 +106,7 @@ export function acceptCreation(
 export function toAcceptInput(
   deps: DeploymentDeps,
   { scope, teamNamespaces, actor, key, payloadHash, traceparent }: WriteContext,
-  { identifier, namespace, spec, adopted, ownerId, check }: Creation,
+  { identifier, namespace, spec, acceptedRisk, adopted, ownerId, check }: Creation,
 ): AcceptInput {
   return {
     id: newUuid(),
@@ -118,6 +118,7 @@ export function toAcceptInput(
     identifier,
     namespace,
     spec,
+    acceptedRisk,
     ...(adopted && { adopted }),
     ...(check && { check }),
     quota: deps.quota,

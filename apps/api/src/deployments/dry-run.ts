@@ -32,6 +32,7 @@ export type Creation = {
   readonly adopted?: Adopted;
   /** Only for a takeover: the previous owner. The pods already run, so no quota applies. */
   readonly ownerId?: string;
+  readonly acceptedRisk?: string | undefined;
   /** Null if the rules and the policy allow it. */
   readonly rejection: WindlassError | null;
   /** The rules that need the request's transaction. */
@@ -173,7 +174,7 @@ type NewRequest = Pick<RequestRecord, 'id' | 'identifier' | 'namespace' | 'spec'
 /** The part of a creation's dry run that needs the cluster. */
 export async function dryRunNew(
   deps: DeploymentDeps,
-  { caller, turn }: Command,
+  { caller, turn, acceptedRisk }: Command,
   { id: requestId, identifier, namespace, spec, adopted }: NewRequest,
   isAddressTaken = false,
 ): Promise<DryRun> {
@@ -191,6 +192,7 @@ export async function dryRunNew(
     settings: deps.manifestSettings,
     isTeam: caller.teams.findTeam(namespace) !== null,
     operation: adopted === null ? Operation.Create : Operation.Adopt,
+    acceptedRisk: acceptedRisk ?? null,
   });
   const changes = adopted === null ? [...diffSpecs(null, spec)] : [];
   return { ...result, changes, valid: result.problems.length === 0 };

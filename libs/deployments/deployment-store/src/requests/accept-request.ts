@@ -162,6 +162,7 @@ function toInputRow(input: AcceptInput) {
     spec: input.spec,
     operation: firstOperation(input),
     adopted: input.adopted,
+    accepted_risk: input.acceptedRisk,
     replicas: countReplicasMax(input.spec),
     traceparent: input.traceparent,
     quota_holder: holder.id,
@@ -229,7 +230,7 @@ WITH input AS MATERIALIZED (
     id uuid, key text, user_id text, actor_id text, role text, remote_address text, identifier text,
     namespace text, payload_hash text, spec jsonb, replicas integer, detail text,
     operation text, adopted jsonb, object_name text, traceparent text, deployments_max integer,
-    replicas_max integer, quota_holder text)
+    replicas_max integer, quota_holder text, accepted_risk text)
   ${limitItems(rows.length)}
 ), free AS MATERIALIZED (
   SELECT i.* FROM input i
@@ -272,8 +273,9 @@ WITH input AS MATERIALIZED (
   RETURNING id, revision, created_at
 ), opened AS (
   INSERT INTO revisions
-         (identifier, revision, request_id, operation, spec, traceparent, created_by)
-  SELECT identifier, revision, id, operation, spec, traceparent, actor_id FROM accepted
+         (identifier, revision, request_id, operation, spec, traceparent, created_by, accepted_risk)
+  SELECT identifier, revision, id, operation, spec, traceparent, actor_id, accepted_risk
+    FROM accepted
 ), audited AS (
   INSERT INTO audit_log
          (user_id, role, action, target, namespace, revision, outcome, remote_address, detail)

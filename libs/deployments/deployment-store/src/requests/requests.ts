@@ -165,6 +165,7 @@ export type AcceptInput = Pick<WriteContext, 'teamNamespaces'> & {
   readonly identifier: string;
   readonly namespace: string;
   readonly spec: DeploymentSpec;
+  readonly acceptedRisk?: string | undefined;
   /** If set, the request is an adoption. */
   readonly adopted?: Adopted;
   /** For a takeover: who gets the deployment instead of the actor. Needs a new key, and no quota. */
