@@ -103,7 +103,8 @@ describe.runIf(manifests.length > 0)('the Deployment in PUBLIC_MANIFESTS', () =>
     updated.template.spec.containers.at(-1).image = image;
     expect(await getSpec(source, name)).toEqual(updated);
     await windlass(`rollback ${name} 1`);
-    expect((await getSpec(source, name)).template).toEqual(original.template);
+    // With 0 replicas, that revision never had pods, so it gets the defaults.
+    expect(await getSpec(source, name)).toEqual(withDefaults(original));
 
     // The manifests have no Services. One for a declared port needs no flag.
     const [declared] = original.template.spec.containers.flatMap(({ ports = [] }: Json) => ports);
