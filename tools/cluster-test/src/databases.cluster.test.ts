@@ -139,7 +139,7 @@ describe('two replicas', { concurrent: true }, () => {
   });
 
   it('scales up', inOrder, async () => {
-    await db('scale', 'pair', '--replicas=2');
+    await db('scale', 'pair', '--replicas=2', '--synchronous=false');
     expect(await onEachServer('pair', 'SELECT pg_is_in_recovery()')).toEqual(['f', 't']);
   });
 

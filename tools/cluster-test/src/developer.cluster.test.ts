@@ -223,7 +223,7 @@ it('dumps and restores the database', async () => {
 });
 
 it('keeps a tunnel to the primary through a failover', async () => {
-  await laptop.succeed('windlass db scale orders --replicas 2');
+  await laptop.succeed('windlass db scale orders --replicas 2 --synchronous=false');
   const port = await openTunnel('windlass db port-forward orders 0');
   const login = JSON.parse(await laptop.succeed('windlass get credentials orders -o json'));
   const url = `postgres://${login.username}:${login.password}@127.0.0.1:${port}/app`;

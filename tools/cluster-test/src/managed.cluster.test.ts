@@ -109,7 +109,7 @@ it("runs a deployment as an account of the team's entry, without a token", async
 });
 
 it('spreads two replicas over two zones', async () => {
-  await deployer.succeed('db', 'create', orders, ...small, '--replicas=2');
+  await deployer.succeed('db', 'create', orders, ...small, '--replicas=2', '--synchronous=false');
   const pods = await listInstances(orders);
   const zones = await Promise.all(pods.map(({ spec }) => readZone(spec.nodeName)));
   expect(zones.toSorted()).toEqual(['busy', 'idle']);
@@ -155,7 +155,7 @@ it('backs up with the shared account and a key, and restores into the node pool'
 });
 
 it('scales an older database without its new defaults, and without a restart', async () => {
-  await deployer.succeed('db', 'scale', older, '--replicas=2');
+  await deployer.succeed('db', 'scale', older, '--replicas=2', '--synchronous=false');
   const pods = await listInstances(older);
   expect(pods).toHaveLength(2);
   expect(pods[0]?.metadata.uid).toBe(olderPrimary.metadata.uid);

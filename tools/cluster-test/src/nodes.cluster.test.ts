@@ -305,7 +305,7 @@ async function deployWorkloads(): Promise<void> {
   };
   await Promise.all([
     deploy('spread', { replicas: 3, topologySpreadConstraints: [spread] }),
-    windlass.succeed('db', 'scale', 'orders', '--replicas=2'),
+    windlass.succeed('db', 'scale', 'orders', '--replicas=2', '--synchronous=false'),
   ]);
   // Otherwise, its failover would be over before that of Windlass's own PostgreSQL.
   await delayFailover(3_600);

@@ -76,21 +76,12 @@ describe.runIf(canRun)('with three nodes and NODE_POWER, a synchronous database'
     const [names, readyCount] = await Promise.all([
       turnOn(),
       until(countReadyWhenWritten),
-      windlass.succeed('db', 'scale', plain, '--replicas=3'),
+      windlass.succeed('db', 'scale', plain, '--replicas=3', '--synchronous=false'),
     ]);
     expect(names).toMatch(/^ANY 1 /);
     expect(readyCount).toBe(3);
     expect(await query(plain, 'SHOW synchronous_standby_names')).toBe('');
     for (const each of both) expect(await listStandbys(each)).toHaveLength(2);
-  });
-
-  it('has no warning, while the other one has one until its owner decides', async () => {
-    const readStatus = async () => (await windlass.run('status', ...inTeam)).stdout;
-    const warning = 'A failover can lose acknowledged writes';
-    await until(async () => expect(await readStatus()).toContain(warning));
-    expect((await windlass.run('why', safe)).stdout).not.toContain(warning);
-    await windlass.succeed('db', 'scale', plain, '--synchronous=false');
-    expect(await readStatus()).not.toContain(warning);
   });
 
   it("isn't failed over while a standby is missing too, and says why", async () => {

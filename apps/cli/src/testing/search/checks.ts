@@ -98,8 +98,7 @@ export const applyLine = 'apply -f - --timeout 180s';
 export const toDocument = ({ name }: World, file: File) =>
   JSON.stringify({ deployment: name, ...toSpec(file, name) });
 
-export const apply = (world: World, file: File) =>
-  windlass(world, applyLine, toDocument(world, file));
+const apply = (world: World, file: File) => windlass(world, applyLine, toDocument(world, file));
 
 export async function callApi({ url }: World, path: string, body?: object, method = 'PATCH') {
   const headers = { 'x-user-id': 'ada', 'content-type': 'application/json' };
