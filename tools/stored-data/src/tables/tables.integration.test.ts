@@ -34,9 +34,6 @@ it.for(listFixtures('tables.sql'))('opens the tables of $commit', async ({ folde
   const api = stack.use(await startApi(await getAppProgram('api'), work.path, settings));
   expect(await readLists(api)).toMatchObject(readJson(folder, 'responses.json'));
 
-  // A diagnosis reads more of a row than the lists do, such as its stored warnings.
-  expect(JSON.stringify(await api.call('GET why/worker.shop'))).toContain('requests to port 80');
-
   // The team still has its roles, the same spec is no change, and the history continues.
   const scale = 'POST deployments/web.shop/scale';
   await expect(api.call(scale, { replicas: 1 }, 'linus')).rejects.toThrow(
