@@ -208,7 +208,9 @@ describe.concurrent('windlass', () => {
       );
     expect(await kubectl(`get secret keys -n ${team} -o jsonpath={.data.A}`)).toBe(btoa('new'));
     expect(await failing(`${set} --from-env-file -`, 'C=1\nD/E=2')).toMatch(/^2 error: stdin:2: /);
-    expect(await failing(`${set} C`, 'c'.repeat(300_000))).toMatch(/^2 error: .* 131072/);
+    expect(await failing(`${set} C`, 'c'.repeat(300_000))).toMatch(
+      /^2 error: the argument C: .* 131072/,
+    );
     await windlass(`secret unset keys B --no-restart -n ${team}`);
     expect(await windlass(`secret list -n ${team}`)).toMatch(/keys .* admin +Opaque +A\n$/);
     expect(await failing(`secret delete keys -y -n ${team}`)).toMatch(/^3 .* used by safe/);

@@ -49,7 +49,8 @@ export async function set(
     const value = await readBytes(session, file);
     add({ key: named ?? basename(file), value, place: formatFile(file) });
   }
-  if (key !== undefined) add({ key, value: await readValue(session, key), place: 'the argument' });
+  if (key !== undefined)
+    add({ key, value: await readValue(session, key), place: `the argument ${key}` });
   if (options.registry !== undefined) add(await readLogin(session, options.registry));
   if (entries.length === 0) throw new Failure('usage', 'Nothing to set. Add a key, or a file.');
   await change(session, path, toValues(entries), options);
